@@ -26,6 +26,8 @@ class ActionModule(Step):
                 "failed": True,
                 "msg": "given a system with named checks; allowed: with the module carry_out",
             }
+        if run.plan.store_writers:
+            return {"failed": True, "msg": "given a store as the load; allowed: with the module carry_out"}
         if run.plan.playbooks:
             return {"failed": True, "msg": "given a plan with a playbook; allowed: with the module carry_out"}
         if not admit(run, answers, InventoryProvider(self.task_vars), ansible_user()):

@@ -10,11 +10,12 @@ from ansible.plugins.action import ActionBase
 
 from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
 from ..plugin_utils.ansible_adapter.node_task import ask_agent, checked_arguments
+from ..plugin_utils.ansible_adapter.site_values import provide_values
 from ..plugin_utils.engine.hosts import Settings
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.packing.agent_archive import role_checksums
-from ..plugin_utils.system.client_values import NAMES, require_client_values
+from ..plugin_utils.system.client_values import NAMES
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
@@ -22,13 +23,12 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
     def run(self, tmp: None = None, task_vars: Any = None) -> dict[str, Any]:
         result, given = super().run(tmp, task_vars), checked_arguments(self, task_vars)
-        settings, systems = (
-            Settings.of(task_vars["hostvars"][task_vars["inventory_hostname"]]),
-            given.pop("systems"),
-        )
+        own = task_vars["hostvars"][task_vars["inventory_hostname"]]
+        settings = Settings.of(own)
+        systems = given.pop("systems")
         if NAMES in task_vars and given["state"] != "finished":
             try:
-                require_client_values(task_vars)
+                provide_values(task_vars)
             except InputError as error:
                 return {
                     **result,
@@ -36,7 +36,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                     "msg": str(error),
                     "testbed_exit": int(ExitStatus.BAD_INPUT),
                 }
-            request = {"testbed_id": given["testbed_id"], "values": settings.client_values}
+            request = {"testbed_id": given["testbed_id"], "values": Settings.of(own).client_values}
             if (kept := ask_agent(self, "keep_variables", request)).get("failed"):
                 return {**result, **kept}
         roles = settings.roles(role_checksums(systems, loaded_cluster().systems))

@@ -11,6 +11,7 @@ from ansible.plugins.action import ActionBase
 
 from ..plugin_utils.ansible_adapter.connections import connected
 from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
+from ..plugin_utils.ansible_adapter.site_values import provide_values
 from ..plugin_utils.engine.looking import Cartographer
 from ..plugin_utils.engine.trying_load import loads_of
 from ..plugin_utils.inputs.exit_status import ExitStatus
@@ -29,6 +30,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         _validation, options = self.validate_argument_spec({"dest": {"type": "path", "required": True}})
         try:
             cluster = loaded_cluster().view(task_vars)
+            provide_values(task_vars)
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
         with connected(self, task_vars, [*cluster.nodes, *cluster.observers]) as hosts:

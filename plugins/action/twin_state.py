@@ -14,6 +14,7 @@ from ..plugin_utils.ansible_adapter.connections import connected
 from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
 from ..plugin_utils.ansible_adapter.main_process import interrupted
 from ..plugin_utils.ansible_adapter.power_client import power_client
+from ..plugin_utils.ansible_adapter.site_values import provide_values
 from ..plugin_utils.ansible_adapter.twin_action import TwinAction
 from ..plugin_utils.ansible_adapter.twin_restorer import restorer_of
 from ..plugin_utils.engine.admission import Admission, refuse_living
@@ -40,6 +41,7 @@ class ActionModule(TwinAction):
         if self._task.check_mode or has_nothing_to_do:
             return {"changed": state in ("kept", "restored"), "needs_playbooks": False}
         cluster = loaded_cluster().view(self.variables)
+        provide_values(self.variables)
         with connected(self, self.variables, [*cluster.nodes, *cluster.observers]) as hosts:
             restorer = restorer_of(self.variables, cluster, hosts)
             if state == "started":

@@ -11,17 +11,23 @@ from typing import Any
 
 from ansible.utils.display import Display
 
+from ..module_utils.faults._process_words import unit as full_unit_name
 from ..plugin_utils.ansible_adapter.connections import connected
+from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
 from ..plugin_utils.ansible_adapter.twin_action import TwinAction
+from ..plugin_utils.inputs.fields import short_name
 from ..plugin_utils.system.systems import all_systems
 from ..plugin_utils.system.tiers import tier_places
 from ..plugin_utils.twin import units_key
+from ..plugin_utils.twin.load_proposal import load_lines
+from ..plugin_utils.twin.load_search import find_loads
+from ..plugin_utils.twin.open_line import OPEN_LOAD, OPEN_UNITS, has_line, replace_content, with_lines
 from ..plugin_utils.twin.running import Survey, survey_hosts
 from ..plugin_utils.twin.tier_proposal import propose_managed, propose_tiers, with_managed
 
 
 class ActionModule(TwinAction):
-    """Fill in the tiers of a new `system.yml`, or compare its units with the services that run."""
+    """Fill in the tiers and the load of a new `system.yml`, or compare its units with what runs."""
 
     def carry_out(self) -> dict[str, Any]:
         if self._task.check_mode:
@@ -36,7 +42,7 @@ class ActionModule(TwinAction):
         has_changed = False
         for system in cluster.system_names():
             file = all_systems()[system] / "system.yml"
-            if not units_key.is_untouched(file.read_bytes()):
+            if not has_line(file.read_bytes(), OPEN_UNITS):
                 continue
             members = cluster.members(system)
             services = {host: surveys[host].unlisted(listed_units[host]) for host in members}
@@ -47,7 +53,37 @@ class ActionModule(TwinAction):
                     listed_units[host] += units
         for sentence in units_key.differences(listed_units, surveys):
             Display().display(f"units     {sentence}")
+        for system in cluster.system_names():
+            has_changed |= self._propose_load(
+                system, {host: listed_units[host] for host in cluster.members(system)}
+            )
         return {"changed": has_changed}
+
+    def _propose_load(self, system: str, units: Mapping[str, list[str]]) -> bool:
+        """Write a load into a system's file if that still asks for one; returns whether it has changed."""
+        file = all_systems()[system] / "system.yml"
+        own = loaded_cluster().systems[short_name(system)]
+        if own.has_load or own.workloads or not has_line(file.read_bytes(), OPEN_LOAD):
+            return False
+        cluster = loaded_cluster().view(self.variables)
+        with connected(self, self.variables, [*cluster.nodes, *cluster.observers]) as hosts:
+            full_names = {host: list(map(full_unit_name, names)) for host, names in units.items()}
+            loads = find_loads(short_name(system), cluster, hosts, full_names)
+        name = os.path.relpath(file)
+        if not loads:
+            Display().display(
+                f"load      No port has a start page, a database or a broker. Write a load into {name}."
+            )
+            return False
+        lines = load_lines(loads)
+        shown = "".join(f"\n            {line}" for line in lines)
+        try:
+            replace_content(file, with_lines(file.read_bytes(), OPEN_LOAD, lines))
+        except OSError as error:
+            Display().display(f"load      {name} cannot be changed ({error.strerror}). Give it this:{shown}")
+            return False
+        Display().display(f"load      {name} now has what the running site suggests:{shown}")
+        return True
 
     def _fill_in(
         self, file: Path, services: Mapping[str, list[str]], surveys: Mapping[str, Survey]
@@ -66,7 +102,7 @@ class ActionModule(TwinAction):
             for line in (*units_key.tier_lines(tiers), *units_key.managed_lines(list(managed)))
         )
         try:
-            units_key.replace_content(file, units_key.with_tiers(file.read_bytes(), tiers, list(managed)))
+            replace_content(file, units_key.with_tiers(file.read_bytes(), tiers, list(managed)))
         except OSError as error:
             Display().display(f"units     {name} cannot be changed ({error.strerror}). Give it these:{lines}")
             return {}

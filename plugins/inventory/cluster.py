@@ -211,6 +211,7 @@ from ansible import constants, context
 from ansible.plugins.inventory import BaseInventoryPlugin
 from ansible.utils.display import Display
 
+from ..module_utils.lab.paths import LabPaths
 from ..module_utils.mistake import Mistake
 from ..plugin_utils.ansible_adapter.loaded_cluster import LoadedCluster, hand_over, loaded_cluster
 from ..plugin_utils.attached.site import attach_hosts, attached_vars, system_problems
@@ -241,6 +242,7 @@ from ..plugin_utils.inputs.fields import short_name
 from ..plugin_utils.inputs.source_file import read_source
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.project.settings import HOSTS_ONLY, PLUGIN
+from ..plugin_utils.system.client_values import SITE_VALUES
 from ..plugin_utils.system.monitoring import monitoring_vars
 from ..plugin_utils.system.placed_commands import PlacedCommands
 from ..plugin_utils.system.system_model import System
@@ -308,6 +310,9 @@ class InventoryModule(BaseInventoryPlugin):
         if "testbed_id" in inventory.groups["all"].vars:  # the nodes of an earlier cluster.yml stay
             by_short_name = {**loaded_cluster().systems, **by_short_name}
         hand_over(LoadedCluster(by_short_name, twin, attached))
+        if twin:
+            secrets = LabPaths(Path(lab["testbed_state_dir"]), twin.original_id).secrets
+            lab = {**lab, SITE_VALUES: str(secrets / "values.json")}
         for name, value in lab.items():
             inventory.set_variable("all", name, value)
         for group in ("nodes", "observers", f"provider_{cluster.provider}"):

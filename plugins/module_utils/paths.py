@@ -31,6 +31,8 @@ UNDO = STATE / "undo"
 ROLE_VARIABLES = STATE / "role_variables.json"
 # The values of the Ansible variables that clients use; only root can read them.
 CLIENT_VARIABLES = STATE / "private" / "client_variables.json"
+# A note on each table, key or queue that this host's load has created, until that is removed.
+STORE_PLACES = STATE / "private" / "places"
 # The units that this node has of each system with tiers.
 TIERS = STATE / "tiers.json"
 DEPLOYMENT = STATE / "deployment.json"

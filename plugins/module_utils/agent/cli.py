@@ -91,6 +91,7 @@ VERBS: dict[str, Callable[..., Any]] = {
     "recover": recover,
     "heal": lambda run=None: say(part("heal").heal(run)),
     "to-heal": lambda run=None: say(part("heal").to_heal(run)),
+    "remove-places": lambda: say(part("store_tasks").remove_places(check=False)),
     "active": lambda: say(part("heal").active()),
     "health": lambda name: say(import_module("..checks.system", __package__).status(name)),
 }

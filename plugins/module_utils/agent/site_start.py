@@ -4,23 +4,14 @@
 
 from __future__ import annotations
 
-import asyncio
-import secrets
-import time
-from collections.abc import Mapping, Sequence
-from typing import Any, Optional
+from collections.abc import Sequence
+from typing import Any
 
 from ..checks import system
-from ..checks.executing import execute
-from ..checks.http_request import Request, request_error
 from ..linux.managed_units import managed_units
 from ..linux.service_units import systemctl
 from ..paths import CHECKSUM
 from .site_survey import Properties, addresses, listening_ports, show
-
-LOAD_S = 10.0
-PERIOD_S = 0.02
-"""The least time between two requests that are sent for the map."""
 
 
 def start_units(wanted: Sequence[str], unwanted: Sequence[str]) -> list[str]:
@@ -49,7 +40,7 @@ def _is_done(unit: Properties) -> bool:
 
 def readiness(waiting: list[str], systems: Sequence[str], agent: str) -> dict[str, Any]:
     """Return the units that are `waiting`, the ports and addresses, and why systems are unhealthy."""
-    health = {name: system.status(name) for name in systems if _is_current(agent) and not waiting}
+    health = {name: system.status(name) for name in systems if is_current(agent) and not waiting}
     return {
         "waiting": waiting,
         "ports": listening_ports(),
@@ -62,37 +53,6 @@ def readiness(waiting: list[str], systems: Sequence[str], agent: str) -> dict[st
     }
 
 
-def load_error(name: str, command: Sequence[str], variables: Mapping[str, str], agent: str) -> str:
-    """Run a system's load once, and return how it has failed. One that takes long has not failed."""
-    if not _is_current(agent):
-        return ""
-    ended = execute(name, command, variables, LOAD_S)
-    return ended.words if ended.status else ""
-
-
-def url_error(request: Request) -> str:
-    """Send the request of a URL load once, and return how it has failed."""
-    return asyncio.run(request_error(request, LOAD_S))
-
-
-def send_load(load: Optional[Mapping[str, Any]], seconds: float) -> int:
-    """Spend some seconds on a system's load, one request at a time; returns how many have succeeded."""
-    deadline_s = time.monotonic() + seconds
-    succeeded = 0
-    while load and (left_s := deadline_s - time.monotonic()) > 0:
-        due_s = time.monotonic() + max(PERIOD_S, load["period_s"])
-        if load["request"]:
-            has_failed = bool(asyncio.run(request_error(load["request"], left_s)))
-        else:
-            variables = {**load["variables"], "TESTBED_ID": f"{secrets.token_hex(4)}-0"}
-            has_failed = execute(load["name"], load["command"], variables, LOAD_S).status != 0
-        if not has_failed:
-            succeeded += 1
-        time.sleep(max(min(due_s, deadline_s) - time.monotonic(), 0.0))
-    time.sleep(max(deadline_s - time.monotonic(), 0.0))
-    return succeeded
-
-
-def _is_current(agent: str) -> bool:
+def is_current(agent: str) -> bool:
     """Return whether this agent has the user's present client and scripts; the next run would update it."""
     return CHECKSUM.read_text(encoding="utf-8") == agent

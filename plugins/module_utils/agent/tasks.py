@@ -10,7 +10,6 @@ import json
 import sys
 import tempfile
 import time
-from functools import partial
 from pathlib import Path
 from typing import Any, Callable, Optional
 
@@ -22,12 +21,11 @@ from ..load import client_variables, locust
 from ..load.early_end import EarlyEnd
 from ..monitor import prometheus as metrics
 from ..oci import life
-from ..packets.addresses import announced_addresses
 from ..paths import ENROLMENT, packed_run, run_dir
 from ..run_clock import iso
 from ..values import parse_run_name, parse_testbed_id
 from . import deployment as deployed
-from . import format_1, lock, monitoring, records, resetting, site_look, site_start, site_survey, staging
+from . import format_1, lock, monitoring, records, resetting, staging
 from . import heal as healing
 from . import preflight as checks
 from .ad_hoc import fault, ledger
@@ -40,9 +38,12 @@ from .exits import record_exits
 from .fingerprint import fingerprint
 from .install import install
 from .ledger import AFTER_LOAD, ASKED_AGAIN
+from .port_probes import probe_ports, served_names
 from .problems import TaskFailed
 from .recover import ledger_of, read_program
+from .site_tasks import addresses, look, start_site, survey, try_load
 from .states import holds
+from .store_tasks import create_place, read_back, remove_places
 from .unit import start_unit
 
 Answer = dict[str, Any]
@@ -179,61 +180,6 @@ def sync_if_stopped(check: bool, units: list[str]) -> Answer:
     return {"synced": resetting.sync_if_stopped(units)}
 
 
-def survey(check: bool, named: list[str]) -> Answer:
-    """Report what runs on this host of a twin, and which of the `named` units exist."""
-    return site_survey.survey(named)
-
-
-def addresses(check: bool) -> Answer:
-    """Report the addresses that this host answers for, including floating ones."""
-    return {"addresses": [str(address.ip) for address in announced_addresses()]}
-
-
-def start_site(
-    check: bool,
-    wanted: list[str],
-    unwanted: list[str],
-    systems: list[str],
-    own_parts: dict[str, tiers.OwnPart],
-    values: dict[str, str],
-    agent: str,
-) -> Answer:
-    """Start the units that this host of a twin lacks, and report how ready it is."""
-    require_own_host()
-    tiers.store(own_parts)  # these two may have changed since the deployment
-    if values:
-        client_variables.store(values)
-    return site_start.readiness(site_start.start_units(wanted, unwanted), systems, agent)
-
-
-def try_load(
-    check: bool,
-    name: str,
-    command: list[str],
-    variables: dict[str, str],
-    agent: str,
-    request: Optional[dict[str, Any]] = None,
-) -> Answer:
-    """Run the load of a system once."""
-    if request:
-        return {"error": site_start.url_error(request)}
-    return {"error": site_start.load_error(name, command, variables, agent)}
-
-
-def look(
-    check: bool, units: list[str], seconds: float, counts: bool, load: Optional[dict[str, Any]] = None
-) -> Answer:
-    """Watch this host's sockets for the map, and send a `load` meanwhile unless a run is active."""
-    if load and (refusal := checks.missing_consent(load["consent"])):
-        raise TaskFailed(refusal)
-    if load and (lock.read_lock() or healing.active_units()):
-        load = None
-    try:
-        return site_look.look(units, seconds, counts, partial(site_start.send_load, load))
-    except OSError as error:
-        raise TaskFailed(str(error)) from None
-
-
 def mark_second_wait(check: bool, run: str, is_start: bool) -> Answer:
     """Record the start or the end of the second wait of an episode that hung, with the CPU time."""
     folder = run_dir(run)
@@ -311,6 +257,8 @@ def heal(check: bool, run: Optional[str] = None) -> Answer:
         done = format_1.ask("to-heal" if check else "heal")
     else:
         done = healing.to_heal(run) if check else healing.heal(run)
+    if run is None and not check:
+        remove_places(check)
     return {"changed": any(done.values()), **done}
 
 
@@ -444,10 +392,10 @@ def collected(check: bool, run: str) -> Answer:
 
 AD_HOC = (fault, fault_info, ledger)
 OF_A_CAMPAIGN = (objection, vacant, reset, sync_if_stopped, mark_second_wait, resume_load)
-OF_A_TWIN = (addresses, survey, start_site, try_load, look)
+OF_A_TWIN = (addresses, survey, start_site, try_load, look, probe_ports, served_names)
 OF_A_RUN = (
     keep_variables, preflight, update, stage, arm, progress, end_load, ask_state, acknowledged, ask_checks,
-    recovery_steps, collect, fetch, collected,
+    recovery_steps, collect, fetch, collected, create_place, read_back, remove_places,
 )  # fmt: skip
 TASKS: dict[str, Callable[..., Answer]] = {
     task.__name__: task

@@ -17,7 +17,7 @@ from ..oci.installed import spec_of
 from ..oci.runtime_config import PATH
 from .answers import is_none, size_of
 from .exactly_once import compare_ids
-from .executing import Ended, Stop, execute
+from .executing import PASSWORD, Ended, Stop, execute, password_environment
 from .sighting import FOUND, MOST_OUTPUT, NOTHING, SOMETIMES, UNABLE, UNDECIDED, Result, Sighting
 from .sql import PROGRAMS, PSQL, Table, sql_command, tables_in
 from .sql_login import PREFIXES
@@ -52,7 +52,7 @@ def ask(check: Check, system: str, variables: Mapping[str, str], stop: Stop = bo
             result = _of_listing(check, _answer(check, system, variables, stop, MAX_LISTING_BYTES))
         else:
             result = _answer(check, system, variables, stop, MOST_BODY_BYTES).result
-    except (OSError, RuntimeError, http.client.HTTPException) as error:
+    except (OSError, RuntimeError, LookupError, http.client.HTTPException) as error:
         result = Result(UNABLE, str(error) or type(error).__name__)
     return Sighting(check["name"], check["rule"], *result)
 
@@ -69,6 +69,7 @@ def _answer(check: Check, system: str, variables: Mapping[str, str], stop: Stop,
         ended = execute(system, words, login, check["timeout_s"], stop, max_bytes)
         result = of_rows(words[0], ended, ignores_zero)
     else:
+        variables = {**variables, **password_environment(check)}
         ended = execute(system, check["command"], variables, check["timeout_s"], stop, max_bytes)
         result = of_command(ended, violated_status, ignores_zero)
     return _Answer(result, ended.output, ended.is_cut)
@@ -179,5 +180,5 @@ def _query(check: Check, system: str) -> tuple[list[str], dict[str, str]]:
     for program in PROGRAMS:
         paths = (root.resolve(f"{folder}/{program}") for folder in given.get("PATH", PATH).split(":"))
         if any(path.is_file() for path in paths) if spec else shutil.which(program):
-            return sql_command(program, check, given)
+            return sql_command(program, check, given, password_environment(check).get(PASSWORD, ""))
     raise RuntimeError(f"it has none of the programs {', '.join(PROGRAMS)}")

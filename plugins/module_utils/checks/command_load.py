@@ -23,7 +23,7 @@ from ..load.saved_state import discard_state, save_state
 from ..load.schedule import NS
 from ..run_clock import RunClock
 from . import templates
-from .executing import STOPPED, Ended, execute
+from .executing import STOPPED, Ended, execute, password_environment
 from .receipts import receipt_of
 from .sighting import Sighting
 from .traffic import Traffic
@@ -86,6 +86,7 @@ class CommandLoad:
         self._users, self._end_s = int(load["levels"][0][1]) // load["generators"], load["duration_s"]
         self._wait_s, self._is_endless = checks["recovery_wait_s"], load.get("endless", False)
         self._stop_s, self._phase = self._end_s + (ENDING_S if self._is_endless else self._wait_s), "main"
+        self._client: str = load["clients"][0]["name"]
         self._sent_s: list[float] = []
         self._sent_elsewhere_s: dict[str, list[float]] = {}
         """By address that the plan does not know; it may float between the nodes."""
@@ -101,8 +102,9 @@ class CommandLoad:
         loop.add_signal_handler(signal.SIGTERM, self._abandon)
         await self._clock.until(0)
         watching = asyncio.ensure_future(self._watch())
-        own: dict[str, Any] = {}
-        if await self._send_load():
+        needs_rerun = await self._send_load()
+        own = self._own_summary()
+        if needs_rerun:
             own["rerun"] = await self._rerun()
         watching.cancel()
         finished = self._phase != "stopped"
@@ -119,6 +121,14 @@ class CommandLoad:
     @property
     def _threads(self) -> int:
         return int(self._users) + 1
+
+    def _own_summary(self) -> dict[str, Any]:
+        """Return what a subclass adds to the summary."""
+        return {}
+
+    def _value_of(self, receipt: dict[str, Any]) -> Any:
+        """Return the value of an operation in the history."""
+        return receipt
 
     async def _send_load(self) -> bool:
         """Send the load until its end; returns whether it must be tried again after that."""
@@ -258,7 +268,8 @@ class CommandLoad:
         number, began_s = next(self._numbers), self._clock.now_s()
         if due_s is None:
             due_s = min(began_s, self._load["duration_s"] - 0.001)  # the measures leave out what is due later
-        operation = Operation(number, name, phase, due_s, began_s, f"{self._checks['unique']}-{number}")
+        prefix = self._load.get("unique", self._checks["unique"])
+        operation = Operation(number, name, phase, due_s, began_s, f"{prefix}-{number}")
         self._record(operation, "invoke", {"id": operation.testbed_id})
         self._tally.sent += phase == "main"
         return operation
@@ -282,9 +293,9 @@ class CommandLoad:
         self, operation: Operation, kind: str, receipt: dict[str, Any], error: Optional[str] = None
     ) -> None:
         now_ns = round(self._clock.now_s() * NS)
-        head = (operation.number, round(operation.due_s * NS), "command", operation.name)
+        head = (operation.number, round(operation.due_s * NS), self._client, operation.name)
         process = operation.number * self._load["generators"] + self._load["index"]
-        value = None if "request" in self._load else receipt  # a URL gets no id
+        value = self._value_of(receipt)
         self._recorder.line(kind, head, process, operation.name, value, now_ns, None, error, operation.phase)
         self._recorder.flush()
 
@@ -300,6 +311,7 @@ class CommandLoad:
 
         system, variables = self._load["system"], {**self._checks["variables"], **own}
         if name == RUN:
+            variables |= password_environment(self._load)
             return execute(system, self._load["command"], variables, timeout_s, stop)
         ended, sightings = templates.run_command(name, system, variables, timeout_s, stop)
         self._note(sightings)

@@ -13,9 +13,9 @@ import tempfile
 import time
 from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import Callable, NamedTuple, Optional
+from typing import Any, Callable, NamedTuple, Optional
 
-from ..load.client_variables import without_values
+from ..load.client_variables import variable, without_values
 from ..oci.entering import exec_words
 from ..oci.installed import main_process, spec_of
 from ..paths import AGENT
@@ -28,6 +28,7 @@ POLL_S = 0.05
 # Seconds from SIGTERM to SIGKILL.
 GRACE_S = 2.0
 STOPPED, NOT_STARTED = "it was stopped at the end", "it could not be started"
+PASSWORD = "TESTBED_PASSWORD"
 Stop = Callable[[], bool]
 
 
@@ -71,6 +72,11 @@ class _Kept:
         return str(without_values(self._data.decode(errors="replace")))
 
 
+def password_environment(part: Mapping[str, Any]) -> dict[str, str]:
+    """Return the variable with the password of a load or a check, if that has one; raises LookupError."""
+    return {PASSWORD: variable(part["password_variable"])} if part.get("password_variable") else {}
+
+
 def execute(
     system: str,
     command: Sequence[str],
@@ -86,10 +92,11 @@ def execute(
     try:
         with tempfile.TemporaryDirectory(dir="/run", prefix="testbed-command-") as folder:
             pid_file = Path(folder, "pid")
-            words = (
-                _inside(command, variables, pid_file) if is_inside else _on_host(system, command, variables)
-            )
-            ended = Running(words, timeout_s, pid_file=pid_file, max_output=max_output).wait(stop)
+            words = _inside(command, variables, pid_file) if is_inside else _on_host(system, command)
+            # Every user can read the arguments of a process, but not its environment.
+            own = {} if is_inside else variables
+            running = Running(words, timeout_s, pid_file=pid_file, max_output=max_output, variables=own)
+            ended = running.wait(stop)
             if is_inside and not pid_file.exists():
                 ended = ended._replace(status=None, cause=ended.cause or NOT_STARTED)
     except OSError as error:
@@ -110,9 +117,9 @@ def _inside(command: Sequence[str], variables: Mapping[str, str], pid_file: Path
     return exec_words(command, variables, pid_file.with_name("process.json"), f"--pid-file={pid_file}")
 
 
-def _on_host(system: str, command: Sequence[str], variables: Mapping[str, str]) -> list[str]:
+def _on_host(system: str, command: Sequence[str]) -> list[str]:
     folder = AGENT.joinpath(*COLLECTION.split("."), "roles", system, "files")
-    return ["env", f"--chdir={folder}", "HOME=/root", *map("=".join, variables.items()), *command]
+    return ["env", f"--chdir={folder}", "HOME=/root", *command]
 
 
 class Running:
@@ -131,6 +138,7 @@ class Running:
         folder: Optional[str] = None,
         pid_file: Optional[Path] = None,
         max_output: int = MOST_OUTPUT,
+        variables: Optional[Mapping[str, str]] = None,
     ):
         """Start the command; raises OSError. `pid_file` will name its process in a container."""
         self._timeout_s = timeout_s
@@ -144,7 +152,7 @@ class Running:
         self._process = subprocess.Popen(
             [*priority, "timeout", "-k1", f"{timeout_s + 2 * GRACE_S:.3f}", *words],
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-            cwd=folder, start_new_session=True,
+            cwd=folder, env={**os.environ, **(variables or {})}, start_new_session=True,
         )  # fmt: skip
         self.pid = self._process.pid
 

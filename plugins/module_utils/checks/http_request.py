@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Send one request of a URL load. Each has a new connection, as a new visitor of the site would."""
+"""Send the requests of a load that is an HTTP URL."""
 
 from __future__ import annotations
 
@@ -14,18 +14,24 @@ import ssl
 from collections.abc import Mapping
 from typing import Any, Callable, Optional
 
+from .channels import Abandon, NewChannels, Report, Sender
 from .http_answer import HttpAnswer
 
 Request = Mapping[str, Any]
 """A `request` as in the plan."""
+Look = Callable[[HttpAnswer], object]
+"""Gets each answer that is a success."""
+ID_PLACEHOLDER = "$TESTBED_ID"
 PIECE_BYTES = 2**16
 NONBLOCKING_STREAM = socket.SOCK_STREAM | socket.SOCK_NONBLOCK
 
 
-async def request_error(request: Request, timeout_s: float) -> str:
-    """Send a request and read the whole answer; returns what went wrong, or nothing."""
+async def request_error(request: Request, testbed_id: str, timeout_s: float) -> str:
+    """Send a request over a new connection, and read the answer; returns what went wrong, or nothing."""
     ended: asyncio.Future[str] = asyncio.get_running_loop().create_future()
-    abandon = Sender(request).send(timeout_s, lambda error: None if ended.done() else ended.set_result(error))
+    abandon = http_sender(request).send(
+        testbed_id, timeout_s, lambda error: None if ended.done() else ended.set_result(error)
+    )
     try:
         return await ended
     finally:
@@ -55,13 +61,28 @@ def status_error(status: int, wanted: list[int], location: str = "") -> str:
     return f"status {status}"
 
 
-def message_of(request: Request) -> bytes:
+def answer_error(request: Request, answer: HttpAnswer) -> str:
+    """Return why a whole answer is a failure; empty if it is none. Pure."""
+    error = status_error(answer.status, request["status"], answer.headers.get("location", ""))
+    return error or ("" if answer.has_wanted_text else "the answer lacks the text of `contains`")
+
+
+def with_id(request: Request, testbed_id: str) -> Request:
+    """Return a request with an id in its path, headers and body, if it asks for that. Pure."""
+    if not request.get("with_id"):
+        return request
+    headers = {name: value.replace(ID_PLACEHOLDER, testbed_id) for name, value in request["headers"].items()}
+    texts = {key: request[key].replace(ID_PLACEHOLDER, testbed_id) for key in ("path", "body")}
+    return {**request, **texts, "headers": headers}
+
+
+def message_of(request: Request, keeps_connection: bool = False) -> bytes:
     """Return the bytes of a request. Its own headers replace the default ones. Pure."""
     body = str(request["body"]).encode()
     defaults = {"Host": request["authority"], "User-Agent": "foundation-testbed", "Accept": "*/*"}
     own = {name.lower() for name in request["headers"]}
     headers = {name: value for name, value in defaults.items() if name.lower() not in own}
-    headers.update(request["headers"], Connection="close")
+    headers.update(request["headers"], Connection="keep-alive" if keeps_connection else "close")
     if body or request["method"] not in ("GET", "HEAD"):
         headers["Content-Length"] = str(len(body))
     lines = [f"{request['method']} {request['path']} HTTP/1.1"]
@@ -70,7 +91,7 @@ def message_of(request: Request) -> bytes:
 
 
 @functools.cache
-def _any_certificate() -> ssl.SSLContext:
+def any_certificate() -> ssl.SSLContext:
     """Return a context that verifies nothing: a lab's certificates are rarely valid for its addresses."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
@@ -94,64 +115,104 @@ def _family_of(host: str) -> Optional[socket.AddressFamily]:
         return None
 
 
-async def _exchange_by_stream(request: Request, answer: HttpAnswer) -> None:
-    context = _any_certificate() if request["tls"] else None
-    reader, writer = await asyncio.open_connection(
-        request["host"], request["port"], ssl=context, server_hostname=_server_name(request)
-    )
-    try:
-        writer.write(message_of(request))
+def _new_answer(request: Request) -> HttpAnswer:
+    return HttpAnswer(request["method"], request.get("contains", "").encode())
+
+
+def _judge(request: Request, answer: HttpAnswer, look: Optional[Look]) -> str:
+    error = answer_error(request, answer)
+    if look and not error:
+        look(answer)
+    return error
+
+
+def http_sender(request: Request, look: Optional[Look] = None) -> Sender:
+    """Return what sends each request over a new connection, in the running event loop."""
+    family = None if request["tls"] else _family_of(request["host"])
+    if family is None:
+        return NewChannels(lambda: HttpChannel(request, look))
+    return _PlainSender(request, family, look)
+
+
+class HttpChannel:
+    """One connection. Only one that is kept has a `connect_timeout_s` apart from that of its answers."""
+
+    def __init__(self, request: Request, look: Optional[Look], connect_timeout_s: Optional[float] = None):
+        self._request = request
+        self._look = look
+        self._connect_timeout_s = connect_timeout_s
+        self._streams: Optional[tuple[asyncio.StreamReader, asyncio.StreamWriter]] = None
+
+    @property
+    def was_closed_by_server(self) -> bool:
+        """Whether the server has closed the connection while it was idle."""
+        return bool(self._streams and (self._streams[0].at_eof() or self._streams[1].is_closing()))
+
+    async def send(self, testbed_id: str, timeout_s: float) -> str:
+        """Send one request, and read the whole answer; returns what went wrong, or nothing."""
+        answer = _new_answer(self._request)
+        message = message_of(with_id(self._request, testbed_id), self._connect_timeout_s is not None)
+        limit_s = self._connect_timeout_s or timeout_s
+        try:
+            if self._connect_timeout_s and not self._streams:
+                await asyncio.wait_for(self._open(), limit_s)
+            limit_s = timeout_s
+            await asyncio.wait_for(self._exchange(message, answer), limit_s)
+        except (asyncio.TimeoutError, OSError, EOFError, ValueError) as error:
+            return error_words(error, limit_s)
+        if answer.ends_connection:
+            self.close()
+        return _judge(self._request, answer, self._look)
+
+    async def _open(self) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
+        request = self._request
+        context = any_certificate() if request["tls"] else None
+        self._streams = await asyncio.open_connection(
+            request["host"], request["port"], ssl=context, server_hostname=_server_name(request)
+        )
+        return self._streams
+
+    async def _exchange(self, message: bytes, answer: HttpAnswer) -> None:
+        reader, writer = self._streams or await self._open()
+        writer.write(message)
         while not answer.feed(await reader.read(PIECE_BYTES)):
             pass
-    finally:
-        writer.transport.abort()
+
+    def close(self) -> None:
+        """Close the connection at once."""
+        if self._streams:
+            self._streams[1].transport.abort()
+            self._streams = None
 
 
-class Sender:
-    """Sends one request any number of times, in the running event loop.
+class _PlainSender:
+    """Sends each request over a bare socket, by callbacks.
 
-    It works by callbacks, and over a bare socket unless it needs TLS or a lookup. A task and a stream for
-    each request would take more CPU time than a small site needs to answer.
+    A task and a stream for each request would take more CPU time than a small site needs to answer.
     """
 
-    def __init__(self, request: Request):
+    def __init__(self, request: Request, family: socket.AddressFamily, look: Optional[Look]):
         self._request = request
+        self._family = family
+        self._look = look
         self._loop = asyncio.get_running_loop()
-        self._message = message_of(request)
-        self._family = None if request["tls"] else _family_of(request["host"])
+        self._message = None if request.get("with_id") else message_of(request)
 
-    def send(self, timeout_s: float, report: Callable[[str], object]) -> Callable[[], object]:
-        """Start a request; returns a function that abandons it.
-
-        `report` gets what went wrong, or nothing. It may be called before this returns.
-        """
+    def send(self, testbed_id: str, timeout_s: float, report: Report) -> Abandon:
+        """Start a request. `report` may be called before this returns."""
         request = self._request
-        answer = HttpAnswer(request["method"])
+        answer = _new_answer(request)
 
         def end(error: Optional[BaseException]) -> None:
-            if error:
-                report(error_words(error, timeout_s))
-            else:
-                report(status_error(answer.status, request["status"], answer.headers.get("location", "")))
+            report(error_words(error, timeout_s) if error else _judge(request, answer, self._look))
 
-        async def by_stream() -> Optional[BaseException]:
-            try:
-                await asyncio.wait_for(_exchange_by_stream(request, answer), timeout_s)
-            except (asyncio.TimeoutError, OSError, EOFError, ValueError) as error:
-                return error
-            return None
-
-        def after_stream(task: asyncio.Task[Optional[BaseException]]) -> None:
-            if not task.cancelled():
-                end(task.result())
-
-        if self._family is None:
-            task = self._loop.create_task(by_stream())
-            task.add_done_callback(after_stream)
-            return task.cancel
-        exchange = _PlainExchange(self._loop, self._message, answer, end)
+        message = self._message or message_of(with_id(request, testbed_id))
+        exchange = _PlainExchange(self._loop, message, answer, end)
         exchange.start(self._family, (request["host"], request["port"]), timeout_s)
         return exchange.close
+
+    def close(self) -> None:
+        """Do nothing: no connection outlasts its request."""
 
 
 class _PlainExchange:

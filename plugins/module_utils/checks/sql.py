@@ -47,13 +47,13 @@ class Table(NamedTuple):
 
 
 def sql_command(
-    program: str, check: Mapping[str, Any], given: Mapping[str, str]
+    program: str, check: Mapping[str, Any], given: Mapping[str, str], password: str = ""
 ) -> tuple[list[str], dict[str, str]]:
-    """Return a command whose output `tables_in` can read, and the variables that it needs."""
+    """Return a command whose output `tables_in` can read, and its variables; a `password` goes first."""
     if program == PSQL:
         login = postgres_login(check, given)
         variables = {
-            "PGUSER": login.user, "PGDATABASE": login.database, "PGPASSWORD": login.password,
+            "PGUSER": login.user, "PGDATABASE": login.database, "PGPASSWORD": password or login.password,
             "PGCLIENTENCODING": "UTF8", "LC_ALL": "C",
         }  # fmt: skip
         if login.port:
@@ -65,7 +65,7 @@ def sql_command(
         options.append(f"--database={login.database}")
     if login.port:  # without a host, the client would use its socket
         options += ["--host=127.0.0.1", f"--port={login.port}"]
-    return [program, *options, f"--execute={check['sql']}"], {"MYSQL_PWD": login.password}
+    return [program, *options, f"--execute={check['sql']}"], {"MYSQL_PWD": password or login.password}
 
 
 def _psql_commands(query: str) -> list[str]:

@@ -17,7 +17,7 @@ from typing import Any
 from ..agent.enrolment import NotEnrolled, attached_with, enrolled_in
 from ..linux.files import read_json, write_json
 from ..packets.addresses import announced_addresses
-from ..paths import AGENT, ENROLMENT, OWN_PYTHON, STATE, VOLATILE_UNDO
+from ..paths import AGENT, ENROLMENT, OWN_PYTHON, STATE, STORE_PLACES, VOLATILE_UNDO
 from ..record_format import FORMAT
 from ..shortfall import INSTALL, Shortfall, joined
 from . import files
@@ -52,11 +52,17 @@ def detach(testbed_id: str, hosts: list[str], check: bool) -> dict[str, Any]:
     """Revert all faults, and remove the testbed's own files; raises HostError."""
     if reasons := _other_uses(testbed_id):
         raise HostError(f"this host cannot be detached: {reasons[0]}")
-    result = {"changed": True, "packages": [], "left": _left_behind(hosts) if hosts else []}
+    result: dict[str, Any] = {"changed": True, "packages": [], "left": _left_behind(hosts) if hosts else []}
     if check:
         return result
     if AGENT.exists():
         do(sys.executable, str(AGENT), "heal")
+        if any(STORE_PLACES.glob("*.json")):
+            do(sys.executable, str(AGENT), "remove-places")
+        result["left"] += [
+            f"the load's table, key or queue {path.stem} could not be removed; remove it by hand"
+            for path in sorted(STORE_PLACES.glob("*.json"))
+        ]
         AGENT.rename(AGENT.with_name(f".removed-{os.getpid()}"))  # half an agent could not heal again
     for path in [*UNITS_DIR.glob(f"*.wants/{OWN_UNITS}"), *UNITS_DIR.glob(OWN_UNITS)]:
         path.unlink()

@@ -27,6 +27,21 @@ NSPAWN_OPTIONS = ("--bind-ro=/sys/module",)
 """Roles look there for what the kernel has, such as IPVS."""
 PROGRAM = f"/{STAND_INS}/stand-ins"
 UNITS = "etc/systemd/system"
+SANDBOXED_UNITS = ("systemd-logind.service", "systemd-networkd.service")
+_SANDBOX_SWITCHES = (
+    "LockPersonality", "MemoryDenyWriteExecute", "PrivateTmp", "ProtectClock", "ProtectControlGroups",
+    "ProtectHome", "ProtectHostname", "ProtectKernelLogs", "ProtectKernelModules", "ProtectSystem",
+    "RestrictNamespaces", "RestrictRealtime", "RestrictSUIDSGID",
+)  # fmt: skip
+_SANDBOX_LISTS = ("ReadWritePaths", "RestrictAddressFamilies", "SystemCallArchitectures", "SystemCallFilter")
+NO_SANDBOX = "".join(
+    [
+        "[Service]\nProtectProc=default\n",
+        *(f"{name}=no\n" for name in _SANDBOX_SWITCHES),
+        *(f"{name}=\n" for name in _SANDBOX_LISTS),
+    ]
+)
+"""Building the sandboxes of these two daemons takes a seventh of a reset's CPU time. The container stays."""
 
 
 def first_boot_commands(users: Sequence[str]) -> list[str]:
@@ -112,6 +127,7 @@ def _units() -> dict[str, str]:
         f"{UNITS}/systemd-sysctl.service.d/foundation-testbed.conf": (
             f"[Service]\nExecStartPost={PROGRAM} remember\n"
         ),
+        **{f"{UNITS}/{unit}.d/foundation-testbed.conf": NO_SANDBOX for unit in SANDBOXED_UNITS},
         # On a machine, udev applies the keys of an interface once that has its name.
         f"{UNITS}/foundation-testbed-site.service.d/sysctl.conf": (
             f"[Service]\nExecStartPost=-/lib/systemd/systemd-sysctl {interface_keys}\n"

@@ -30,10 +30,10 @@ from ..records import run_folder
 from ..records.run_records import write_json, write_text
 from ..records.run_state import RunState
 from ..report.timeline import overview, timeline
-from ..system.client_values import require_client_values
 from ..twin.aiming import UnknownRole, aimed_cluster, needs_aiming
 from ..version import VERSION
 from .loaded_cluster import loaded_cluster
+from .site_values import provide_values
 
 OVERRIDES = ("seed", "time_scale")
 
@@ -60,6 +60,8 @@ def create_run(
     cluster = loaded_cluster().view(task_vars)
     path = find_runnable(scenario, cluster)
     read = compiled(path, cluster, how)
+    if runs_dir or not loaded_cluster().twin:  # only a twin that is up can look its variables up
+        provide_values(task_vars)
     if needs_aiming(read.plan) and runs_dir:
         with connect(read.plan.hosts) as hosts:
             try:
@@ -75,7 +77,6 @@ def create_run(
     switched = dict.fromkeys(node for fault in plan.faults for node in fault.power)
     if problems := unreadable_settings(switched, hostvars):
         raise InputError(problems)
-    require_client_values(task_vars)
     if read.imported:
         output.display(f"# {path.name}, as a scenario\n{read.imported}")
     for line in (*(f"{path.name}: left out: {part}" for part in read.unmapped), *read.warnings):

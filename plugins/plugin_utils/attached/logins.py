@@ -17,7 +17,9 @@ from typing import Any
 from ..cluster.twin import Repository
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
+from ..users_ansible import variables
 from ..users_ansible.installation import UsersAnsible
+from ..users_ansible.variables import PLAIN_RUN, link_variable_folders
 from ..users_ansible.vault import (
     VaultPassword,
     ask_at_terminal,
@@ -45,12 +47,6 @@ VARIABLES = {
 CHECKS_KEYS = "-o StrictHostKeyChecking=yes"
 # A host that reboots may not close its connections.
 KEEPS_ALIVE = "-o ServerAliveInterval=5 -o ServerAliveCountMax=3"
-PLAIN_RUN = {
-    "ANSIBLE_STDOUT_CALLBACK": "default",
-    "ANSIBLE_CALLBACKS_ENABLED": "default",
-    "ANSIBLE_STRATEGY": "linear",
-    "ANSIBLE_INVENTORY_UNPARSED_FAILED": "true",
-}
 
 
 @dataclass(frozen=True)
@@ -87,6 +83,15 @@ class UsersInventory:
         """The arguments of `ansible-playbook`, without those for vaults."""
         return [*(f"--inventory={source}" for source in self.sources), *self.other_arguments]
 
+    def values(self, names: Sequence[str]) -> dict[str, str]:
+        """Return those of some variables that the inventory has; raises InputError."""
+        with self.ansible.private_folder() as folder:
+            playbook = variables.write_playbook(folder, folder, self.ansible.folder, names)
+            environment = PLAIN_RUN | vault_environment(self.passwords, folder, folder)
+            self.ansible.run([str(self.ansible.program), *self.arguments, str(playbook)], environment)
+            answers = folder / variables.ANSWERS
+            return variables.parse_answers(answers.read_text(encoding="utf-8") if answers.exists() else "")
+
     def logins(
         self, hosts: Sequence[str], commands: Sequence[tuple[str, bool]] = (), needs_all: bool = True
     ) -> dict[str, Login]:
@@ -110,9 +115,7 @@ def _write_probe(
     folder: Path, home: Path, hosts: Sequence[str], commands: Sequence[tuple[str, bool]]
 ) -> Path:
     """Write a playbook that has the variables of one in the user's `home`, and return its path."""
-    for name in ("group_vars", "host_vars"):
-        if (home / name).is_dir():
-            (folder / name).symlink_to(home / name)
+    link_variable_folders(folder, home)
     (folder / "action_plugins").mkdir()
     shutil.copyfile(Path(__file__).with_name("login_probe.py"), folder / "action_plugins/testbed_login.py")
     python = "{{ ansible_python_interpreter | default('') }}"

@@ -15,6 +15,8 @@ from ..cluster.attached_terms import Terms, terms_of
 from ..cluster.baremetal import Power
 from ..cluster.description import Cluster
 from ..inputs.validation import Source
+from ..system.client_values import KNOWN, NAMES, as_known
+from ..system.passwords import VARIABLE
 from ..system.system_model import System
 from ..users_ansible.installation import find_ansible
 from .logins import UsersInventory, login_variables
@@ -79,7 +81,17 @@ def attach_hosts(
         host["groups"].append("testbed_attached_hosts")
         if host["name"] == attach.load_from:
             host["groups"].append("observers")
+    _add_values(hosts, inventory)
     return AttachedSite(inventory, terms) if terms else None
+
+
+def _add_values(hosts: list[dict[str, Any]], inventory: UsersInventory) -> None:
+    """Give each host the variables of the user's inventory that its load, checks and clients name."""
+    names = {name for host in hosts for name in host["vars"].get(NAMES, ()) if VARIABLE.fullmatch(name)}
+    values = inventory.values(sorted(names)) if names else {}
+    for host in hosts:
+        if own := {name: values[name] for name in host["vars"].get(NAMES, ()) if name in values}:
+            host["vars"][KNOWN] = host["vars"].get(KNOWN, {}) | as_known(own)
 
 
 def attached_vars(attach: Attach, site: AttachedSite | None) -> dict[str, Any]:

@@ -17,9 +17,9 @@ from ...module_utils.checks.floating import floating_among
 from ...module_utils.remote_shell import framed, unframed
 from ..inputs.validation import InputError
 from ..twin.running import Unit, short_unit
-from ..twin.survey.load import WEB_PORTS
 from ..twin.tier_proposal import propose_managed, propose_tiers, with_managed
 
+WEB_PORTS = (443, 80)  # beside 443, port 80 often only redirects
 LOOK = (
     "PATH=$PATH:/usr/sbin:/sbin; grep -h ' 0A ' /proc/net/tcp /proc/net/tcp6; "
     "ip -o -4 address show scope global | cat && "

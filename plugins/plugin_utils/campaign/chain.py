@@ -52,7 +52,7 @@ def can_be_chained(plan: Plan, cluster: ClusterView) -> bool:
     return plan.scenario.system in cluster.chaining and all(
         workload_class(part.workload, part.system).can_be_chained
         if part.has_workload
-        else part.command or part.request
+        else part.command or part.is_url
         for part in plan.load
     )
 

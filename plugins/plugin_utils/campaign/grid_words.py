@@ -83,9 +83,15 @@ def _label(cell: CellResult) -> str:
 
 def title(summary: Summary) -> str:
     """Return what the cells show."""
+    what = (
+        "Longest outage and lost writes of each fault"
+        if summary.reads_back
+        else "Longest outage of each fault"
+    )
     if summary.longest_outage_s is None:
-        return "Longest outage of each fault (not judged: system.yml has no longest_outage)"
-    return f"Longest outage of each fault ({duration(summary.longest_outage_s)} allowed)"
+        outages = "outages not judged" if summary.reads_back else "not judged"
+        return f"{what} ({outages}: system.yml has no longest_outage)"
+    return f"{what} ({duration(summary.longest_outage_s)} allowed)"
 
 
 def cell_words(cell: CellResult | None) -> str:

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from ...module_utils.mistake import Mistake
 from ...module_utils.words import counted, listed
+from ..plan.own_tests import tests_of
 from ..report.words import took
 from ..scenario.search import SWEEPING
 from ..strategy.campaign import Campaign
@@ -114,6 +115,10 @@ class Search:
         summary.longest_outage_s = space.subject.longest_outage_s
         summary.promised = [] if summary.is_grid else promised_variants(space)
         summary.runs_commands = space.subject.parsed.workload.runs_commands
+        if summary.runs_commands:
+            tests = tests_of(space.system, space.cluster)
+            summary.reads_back = any(load.store for load in tests.named_loads.values())
+            summary.checks_data = bool(summary.reads_back or tests.checks or tests.verify or tests.antithesis)
         summary.resets_system = space.profile.resets_system
         self._save()
         self._live.say("\n".join(self._opening()))

@@ -234,6 +234,9 @@ class Summary(BaseModel):
     measured: str = ""
     """The `timing` in a sentence."""
     runs_commands: bool = False
+    reads_back: bool = False
+    """Whether a load writes to a store, and so shows lost writes."""
+    checks_data: bool = True
     """Whether the load is that of `system.yml`, so that there is no history to check."""
     resets_system: bool = True
     not_drawn: str = ""

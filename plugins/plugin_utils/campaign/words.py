@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 
 from ...module_utils.checks.sighting import SOMETIMES
 from ...module_utils.words import counted, listed
+from ..judge.rules.lost_writes import NO_DATA
 from ..judge.rules.named_checks import ONLY_CRASHES
 from ..manual import guide_lines
 from ..records.detection import Detection
@@ -191,6 +192,8 @@ def remarks(summary: Summary) -> Iterator[str]:
     yield from (entry.words for entry in summary.accepted)
     for topic, count in totals.remarks.most_common():
         yield f"{topic} in {counted(count, 'episode')}, such as: {totals.remark_examples.get(topic, '')}"
+    if not summary.checks_data:
+        yield NO_DATA
     if summary.findings:
         yield from filter(None, [summary.ended_early])
         return
@@ -250,7 +253,12 @@ def remarks(summary: Summary) -> Iterator[str]:
 
 def _has_only_crashes_to_find(summary: Summary) -> bool:
     has_no_checks = all(name.startswith(SOMETIMES) for name in summary.totals.seen)
-    return summary.runs_commands and summary.longest_outage_s is None and has_no_checks
+    return (
+        summary.runs_commands
+        and summary.longest_outage_s is None
+        and has_no_checks
+        and not summary.reads_back
+    )
 
 
 def rate_words(tally: Tally) -> str:

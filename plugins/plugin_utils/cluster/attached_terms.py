@@ -15,11 +15,14 @@ from ...module_utils.services import Layout, short_name
 from ...module_utils.words import counted, listed
 from ..inputs.printable import printable
 from ..inputs.secrets import text_without_secrets
+from ..system.own_load import OwnLoad
+from ..system.own_tests import load_key
 from ..system.system_model import System
 from ..system.tiers import layout_of
 from .attach import Attach
 from .description import Cluster
 
+PLACES = {"postgresql": "a table", "mysql": "a table", "redis": "a key", "amqp": "a queue"}
 DEFAULT_FAULTS = "crashes, stops and pauses of single units, and cuts"
 
 
@@ -44,6 +47,8 @@ class Terms:
     whole_load: str = field(default="", repr=False)
     """The load with its body, headers and secrets, which are not shown."""
     long_faults: bool = False
+    creates: Sequence[str] = ()
+    """What the loads create in their stores, such as a table."""
 
     @property
     def lines(self) -> list[str]:
@@ -56,6 +61,11 @@ class Terms:
             f"Faults: {DEFAULT_FAULTS}{further}; on {counted(self.hosts_at_once, 'host')} at a time.",
             f"Load: {self.load}.",
         ]
+        if self.creates:
+            lines.append(
+                f"The load writes data. For each run or check, it creates {listed(list(self.creates))} "
+                "called testbed_…, and removes only that."
+            )
         if self.long_faults:
             lines.append(
                 "A fault that takes the site down may be held for up to 2 min, to measure the outage."
@@ -86,7 +96,13 @@ class Terms:
 def terms_of(cluster: Cluster, attach: Attach, system: System, folder: Path) -> Terms:
     """Return the terms of a cluster with its only system; raises a Mistake for an unknown name."""
     layout = layout_of(system, cluster.members(cluster.system_names()[0]), cluster.node_groups())
-    senders = layout.nodes_named("load.in", system.load.in_ if system.load else ()) or [attach.load_from]
+    loads = system.named_loads
+    by_load = {
+        name: layout.nodes_named(f"{load_key(name)}.in", load.in_) or [attach.load_from]
+        for name, load in loads.items()
+    }
+    senders = [host for hosts in by_load.values() for host in hosts]
+    load_words = [f"{_load_words(loads[name])}, from {listed(hosts)}" for name, hosts in by_load.items()]
     names = [node.name for node in cluster.nodes]
     units = {name: layout.units_on(name) if name in layout.members else [] for name in names}
     idle = [name for name in names if not units[name]]
@@ -109,11 +125,13 @@ def terms_of(cluster: Cluster, attach: Attach, system: System, folder: Path) -> 
         spared=sorted(spared),
         also_faults=sorted(set(attach.also_faults)),
         hosts_at_once=len(names) if cluster.allow_outages else cluster.tolerated_nodes,
-        load=f"{_load_words(system)}, from {listed(senders)}",
+        load="; ".join(load_words) or f"that of each scenario, from {attach.load_from}",
         allow_writes=attach.allow_writes,
         long_faults=attach.long_faults,
+        creates=list(dict.fromkeys(PLACES[load.store.kind] for load in loads.values() if load.store)),
         folder=folder,
-        whole_load=repr(system.load and (system.load.request or system.load.arguments)),
+        whole_load="\n".join(repr(load.store or load.request or load.arguments) for load in loads.values())
+        or "None",
     )
 
 
@@ -126,12 +144,14 @@ def _single_points(layout: Layout, system: System) -> Iterator[tuple[str, str]]:
         yield from ((host, unit) for unit in units)
 
 
-def _load_words(system: System) -> str:
-    load = system.load
-    if load is None:
-        return "that of each scenario"
+def _load_words(load: OwnLoad) -> str:
     if load.url:
-        words = f"{load.method} {load.url}, up to {load.rate:g} times a second"
+        what = f"{load.method} {load.url}"
+        if store := load.store:
+            hosts = ",".join(f"{host}:{port}" for host, port in store.hosts)
+            what = f"writes to {store.kind}://{hosts}/{store.master or store.database}"
+        kept = ", with kept connections" if any(load.halves) else ""
+        words = f"{what}, up to {load.usual_rate:g} times a second{kept}"
     else:
         words = f"{shlex.join(load.arguments)}, up to {counted(load.users, 'time')} at once"
     return printable(text_without_secrets(words), 2000)

@@ -4,13 +4,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping, Sequence
+from functools import partial
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.services import Layout
 from ...module_utils.workload import ADDED_ROLES
 from ..inputs.fields import short_name
-from ..system.client_values import NAMES
+from ..system.client_values import KNOWN, NAMES, as_known
+from ..system.passwords import Secret
 from ..system.placed_commands import PlacedCommands
 from ..system.system_model import System
 from ..system.tiers import layout_of, own_part
@@ -36,6 +40,8 @@ DEFAULT_DISK_BYTES = 4 * 2**30
 """The disk of a container that is created with `allow_outages`; its file is sparse."""
 OBSERVER_CPU_WEIGHT = 800
 """Nodes have 100. A load generator that waits for a CPU would measure its own delay."""
+IsRunHere = Callable[[str, Sequence[str]], bool]
+"""Whether one host runs a load or a check, given its system and its `in`."""
 
 
 def expand(
@@ -51,6 +57,7 @@ def expand(
     addresses = _addresses(cluster)
     if fixed and cluster.provider != "baremetal":
         addresses = keep_addresses(addresses, fixed, existing_addresses(cluster, Path(state_dir)))
+    load_packages = {name for system in systems.values() for name in system.load_packages}
     hosts = [
         _host(
             cluster,
@@ -61,14 +68,14 @@ def expand(
             [],
             cluster.observer_resource_limits.over(DEFAULT_OBSERVER_LIMITS),
             [],
-            {*OBSERVER_PACKAGES, *(name for system in systems.values() for name in system.load_packages)},
+            {*OBSERVER_PACKAGES, *load_packages, *_drivers(systems, _is_run_on_observers)},
             _optional(systems),
         )
         for name in cluster.observer_names
     ]
     for host in hosts:
         host["vars"]["testbed_declared"] = _declared(systems)
-        host["vars"] |= _client_variables(systems)
+        host["vars"] |= _client_variables(systems, _passwords(systems, _is_run_on_observers))
     groups = cluster.node_groups()
     commands = {
         name: PlacedCommands(system, cluster.members(name), groups) for name, system in systems.items()
@@ -80,6 +87,8 @@ def expand(
         usual = with_room(cluster.resource_limits.over(DEFAULT_LIMITS), node.name, own.values())
         limits = node.resource_limits.over(usual)
         needed = {EXPORTER_PACKAGE, *(name for system in own.values() for name in system.node_packages)}
+        is_run_here = partial(_is_run_on, node.name, cluster, layouts)
+        needed |= _drivers(systems, is_run_here)
         for_load = {name for system in own.values() for name in system.load_packages} - needed
         host = _host(
             cluster,
@@ -94,7 +103,7 @@ def expand(
             for_load | _optional(own),
         )
         host["vars"].update(testbed_declared=_declared(own), testbed_load_packages=sorted(for_load))
-        host["vars"] |= _client_variables(own)
+        host["vars"] |= _client_variables(own, _passwords(systems, is_run_here))
         host["vars"] |= _command_vars(node.name, {short_name(name): commands[name] for name in own})
         host["vars"] |= _unit_vars(node.name, own, layouts)
         if node.groups:
@@ -146,9 +155,44 @@ def _command_vars(node: str, systems: dict[str, PlacedCommands]) -> dict[str, An
     }
 
 
-def _client_variables(systems: dict[str, System]) -> dict[str, list[str]]:
-    names = sorted({name for system in systems.values() for name in system.variables})
-    return {NAMES: names} if names else {}
+def _passwords(systems: dict[str, System], is_run_here: IsRunHere) -> dict[str, Secret]:
+    """Return, by name, the passwords of the loads and checks that one host runs. No other host gets them."""
+    passwords = {}
+    for name, system in systems.items():
+        for key, user in system.with_passwords.items():
+            if is_run_here(name, user.in_):
+                passwords[user.secret.name_at(short_name(name), key)] = user.secret
+    return passwords
+
+
+def _is_run_on_observers(_system: str, where: Sequence[str]) -> bool:
+    return not where
+
+
+def _is_run_on(
+    node: str, cluster: Cluster, layouts: Mapping[str, Layout], system: str, where: Sequence[str]
+) -> bool:
+    """Return whether a node runs a load or a check of a system with this `in`."""
+    if not where:
+        return bool(cluster.attach and cluster.attach.load_from == node)
+    try:
+        return node in layouts[system].nodes_named("in", where)
+    except Mistake:  # a run reports the wrong name
+        return False
+
+
+def _client_variables(systems: dict[str, System], passwords: Mapping[str, Secret]) -> dict[str, Any]:
+    names = sorted({name for system in systems.values() for name in system.variables} | passwords.keys())
+    variables: dict[str, Any] = {NAMES: names} if names else {}
+    if written := {name: secret.text for name, secret in passwords.items() if secret.text}:
+        variables[KNOWN] = as_known(written)
+    return variables
+
+
+def _drivers(systems: dict[str, System], is_run_here: IsRunHere) -> set[str]:
+    """Return the packages for the databases and brokers that one host writes to."""
+    loads = ((name, load) for name, system in systems.items() for load in system.named_loads.values())
+    return {package for name, load in loads if is_run_here(name, load.in_) for package in load.packages}
 
 
 def _optional(systems: dict[str, System]) -> set[str]:

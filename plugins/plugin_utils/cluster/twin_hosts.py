@@ -10,11 +10,14 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.stores.connection import DRIVER_PACKAGES, FOR_MYSQL_8
 from .description import Cluster
 from .repository_checksum import OWN_FOLDERS, repository_checksum
 from .site import Site
 
 OBSERVER_PACKAGES = ("curl", "dnsmasq-base")
+ALL_DRIVERS = (*DRIVER_PACKAGES.values(), FOR_MYSQL_8)
+"""A twin's load is chosen, and often changed, when its observer already exists."""
 SERVER_PACKAGES = (
     "acl", "apt-utils", "bind9-host", "bzip2", "cpio", "cron", "curl", "ethtool", "file", "gnupg", "iptables",
     "less", "libpam-systemd", "locales", "logrotate", "lsb-release", "lsof", "nano", "netbase",
@@ -69,4 +72,7 @@ def add_twin_vars(hosts: list[dict[str, Any]], site: Site) -> None:
             variables["testbed_lab_address"] if is_observer else "127.0.0.1"
         )
         packages = OBSERVER_PACKAGES if is_observer else SERVER_PACKAGES
-        variables["testbed_packages"] = sorted({*variables["testbed_packages"], *packages})
+        needed = {*variables["testbed_packages"], *packages} - set(variables["testbed_optional_packages"])
+        optional = {*variables["testbed_optional_packages"], *(ALL_DRIVERS if is_observer else ())}
+        variables["testbed_packages"] = sorted({*needed, *optional, *packages})
+        variables["testbed_optional_packages"] = sorted(optional - needed - set(packages))

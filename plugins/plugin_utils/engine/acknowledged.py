@@ -22,11 +22,11 @@ class UnknownIds(Exception):
 
 def gather_acknowledged(run: Run, hosts: Hosts) -> dict[str, Acknowledged]:
     """Return the run's `own` acknowledged ids, and the `earlier` ones of its chain; raises UnknownIds."""
-    senders = [part.host for part in run.plan.load if part.command]
+    senders = [part.host for part in run.plan.load if part.command or (part.request and part.request.with_id)]
     if not senders:
         raise UnknownIds("the scenario's workload is not the `load` of system.yml.")
     own: Acknowledged = {}
-    answers = hosts.each(lambda _run, host: host.ask("acknowledged", {"run": run.name}), run, senders)
+    answers = hosts.each(lambda _run, host: host.ask("acknowledged", {"run": run.name}), run, set(senders))
     for name, answer in answers.items():
         try:
             own |= _ACKNOWLEDGED.validate_python(answer.get("acknowledged"))

@@ -92,7 +92,7 @@ def _open_named_checks(run: Run, hosts: Hosts, user: User) -> bool:
 
 def _prepare_test_commands(run: Run, asking: _Asking) -> Iterator[str]:
     """Choose the run's test commands and run the first one; yields why that is impossible."""
-    if not (nodes := [part.host for part in run.plan.load if part.command == []]):
+    if not (nodes := [part.host for part in run.plan.load if part.runs_test_commands]):
         return
     asking.ask([])
     own = [each for each in sorted(asking.test_commands) if each[0] in nodes]
@@ -138,7 +138,7 @@ def close_checks(run: Run, hosts: Hosts, user: User) -> None:
     ):
         asking.note(plan.load[0].host, name=ENDS, rule=ALWAYS, result=UNABLE, output="one had to be stopped")
         return
-    has_recovered = _await_health(run, hosts, user, wait_s)
+    has_recovered = await_health(run, hosts, user, wait_s)
     if has_recovered:
         eventually = [check for check in plan.checks.named if check.rule == EVENTUALLY]
         asking.until_decided([check for check in eventually if not check.lists_ids], 0.0)
@@ -152,7 +152,8 @@ def close_checks(run: Run, hosts: Hosts, user: User) -> None:
     asking.finish(last, has_recovered)
 
 
-def _await_health(run: Run, hosts: Hosts, user: User, wait_s: float) -> bool:
+def await_health(run: Run, hosts: Hosts, user: User, wait_s: float) -> bool:
+    """Wait until the system is healthy on all its nodes; returns whether it is."""
     waiting, deadline_s = run.plan.checks.nodes, time.monotonic() + wait_s
     question = {"system": run.plan.scenario.system, "timeout_s": 1.0}
     while True:

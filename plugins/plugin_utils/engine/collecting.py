@@ -21,8 +21,9 @@ from ..version import VERSION
 from .answers import Answer, problem_of
 from .hosts import Host, Hosts
 from .run import Run
+from .storing import close_stores
 from .user import User
-from .wholeness import await_whole
+from .wholeness import await_whole, is_whole
 
 PACK_S = 1800.0
 
@@ -41,6 +42,7 @@ def collect_all(run: Run, hosts: Hosts, user: User) -> None:
     names = uncollected(run)
     helped_s = _run_recovery_steps(run, hosts, names)
     await_whole(run, hosts, user)
+    close_stores(run, hosts, user, is_whole(run))
     hosts.each(lambda _run, host: collect(run, host, user, helped_s), run, names)
 
 

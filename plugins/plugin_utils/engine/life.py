@@ -16,6 +16,7 @@ from .preflight import admit, preflight
 from .run import Run
 from .settled import ending_once_settled
 from .starting import start
+from .storing import open_stores
 from .updating import can_update, update
 from .user import User
 from .wholeness import open_maps
@@ -39,6 +40,7 @@ def carry_out(run: Run, hosts: Hosts, user: User) -> bool:
         and admit_playbooks(run, hosts)
         and open_checks(run, hosts, user)
         and open_maps(run, hosts, user)
+        and open_stores(run, hosts, user)
     ):
         return True
     as_planned = False

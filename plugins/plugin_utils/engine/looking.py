@@ -61,8 +61,10 @@ class Cartographer:
     def idle_and_loaded(self, load: LoadTry | None) -> SiteMap:
         """Watch the site as it is, and then while one host sends a load."""
         idle = self.flows()
-        if load is None:
-            return under_load(idle, idle, 0, WINDOW_S)
+        return self.loaded(idle, load) if load else under_load(idle, idle, 0, WINDOW_S)
+
+    def loaded(self, idle: SiteMap, load: LoadTry) -> SiteMap:
+        """Watch the site while one host sends a load, and compare that with its idle flows."""
         answers = self._ask_all([*self.nodes, load.host], WINDOW_S, counts=True, load=load)
         own = answers[load.host]
         return under_load(idle, self._join(answers), own.requests if isinstance(own, Look) else 0, WINDOW_S)
@@ -83,7 +85,8 @@ class Cartographer:
             units = list(dict.fromkeys([*host.settings.units, *self.unlisted.get(name, ())]))
             task = {"units": units, "seconds": seconds, "counts": counts and name in self.nodes}
             if load and name == load.host:
-                task["load"] = {**load.task, "consent": host.settings.consent}
+                own = {"period_s": load.period_s, "consent": host.settings.consent}
+                task["load"] = load.task(self.hosts) | own
             answer = host.ask_in_turn("look", task, seconds + ANSWER_S)
             try:
                 return problem_of(answer) or Look.model_validate(answer)

@@ -4,15 +4,15 @@
 
 from __future__ import annotations
 
-import secrets
 import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from ...module_utils.checks.command_load import PERIOD_S
 from ...module_utils.cluster_view import ClusterView
 from ..inputs.printable import printable
+from ..plan.own_load import what_is_sent
 from ..plan.own_tests import load_hosts, tests_of
 from .answers import problem_of
 from .hosts import Hosts
@@ -33,34 +33,46 @@ class LoadTry:
     request: Mapping[str, Any] | None = None
     period_s: float = 0.0
     """The least time between two requests, as `system.yml` allows it."""
+    further: Mapping[str, Any] = field(default_factory=dict)
+    """A `store`, or the `password_variable` of a command."""
 
-    @property
-    def task(self) -> dict[str, Any]:
-        """The load as a host sends it for the map."""
+    def task(self, hosts: Hosts) -> dict[str, Any]:
+        """Return the load as its host sends it. That may not have the values of its variables yet."""
         own = {"command": list(self.command), "variables": dict(self.variables), "request": self.request}
-        return {"name": self.system, "period_s": self.period_s, **own}
+        if self.further:
+            own |= {**self.further, "values": hosts.by_name[self.host].settings.client_values}
+        return {"name": self.system, **own}
 
 
 def loads_of(cluster: ClusterView) -> Iterator[LoadTry]:
-    """Yield the load of each system that has one which ends, with the variables of a run's first user."""
+    """Yield each load of each system that ends, with the variables of a run's first user."""
     for system in cluster.workloads:
-        load = tests_of(system, cluster).load
-        if load is None or load.endless:
+        yield from _loads_of_system(system, cluster)
+
+
+def _loads_of_system(system: str, cluster: ClusterView) -> Iterator[LoadTry]:
+    for name, load in tests_of(system, cluster).named_loads.items():
+        if load.endless:
             continue
         try:
-            host = load_hosts(system, cluster)[0]
+            host = load_hosts(system, cluster, name)[0]
         except ValueError:  # a run reports the wrong name
             continue
         variables = {
             "TESTBED_NODE": host,
             "TESTBED_ADDRESS": {**cluster.nodes, **cluster.observers}[host],
-            "TESTBED_ADDRESSES": " ".join(cluster.nodes[name] for name in cluster.members(system)),
+            "TESTBED_ADDRESSES": " ".join(cluster.nodes[node] for node in cluster.members(system)),
             "TESTBED_SEED": "0",
             "TESTBED_DURATION": "1",
             "TESTBED_USER": "0",
         }
-        period_s = 1 / load.rate if load.url else PERIOD_S
-        yield LoadTry(host, system, load.arguments, variables, load.request, period_s)
+        period_s = 1 / load.usual_rate if load.url else PERIOD_S
+        further = what_is_sent(system, name, load)
+        command = further.pop("command")
+        request = further.pop("request", None)
+        if "store" in further:
+            further["store"]["system"] = system
+        yield LoadTry(host, system, command, variables, request, period_s, further)
 
 
 def try_loads(loads: Iterable[LoadTry], hosts: Hosts, agent: str) -> str:
@@ -68,15 +80,7 @@ def try_loads(loads: Iterable[LoadTry], hosts: Hosts, agent: str) -> str:
     for load in loads:
         enough_s = time.monotonic() + LOAD_TRIES_S
         for _ in range(LOAD_TRIES):
-            variables = {**load.variables, "TESTBED_ID": f"{secrets.token_hex(4)}-0"}
-            task = {
-                "name": load.system,
-                "command": list(load.command),
-                "variables": variables,
-                "request": load.request,
-                "agent": agent,
-            }
-            answer = hosts.by_name[load.host].ask("try_load", task)
+            answer = hosts.by_name[load.host].ask("try_load", {**load.task(hosts), "agent": agent})
             if problem := problem_of(answer) or answer.get("error"):
                 return f"its load fails: {printable(problem, 200)}"
             if time.monotonic() >= enough_s:

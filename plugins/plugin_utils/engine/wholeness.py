@@ -89,6 +89,17 @@ def await_whole(run: Run, hosts: Hosts, user: User) -> None:
     maps.write(run.folder)
 
 
+def is_whole(run: Run) -> bool:
+    """Return whether the last map of a run lacks nothing that the run demands; true without any map."""
+    plan = run.plan
+    maps = RunMaps.read(run.folder)
+    if maps is None:
+        return True
+    if maps.after is None or stopped_units(maps.after, plan.site.peer_groups):
+        return False
+    return not patience_s(plan, maps, maps.after)
+
+
 def patience_s(plan: Plan, maps: RunMaps, after: SiteMap) -> float:
     """Return for how long a site in this state is waited for. Pure.
 

@@ -32,8 +32,38 @@ class Outages:
 
 
 def find_outages(plan: Plan, columns: Columns, faults: Sequence[JudgedFault]) -> Outages:
-    """Return the outages of the clients that count, each with the faults that it met."""
-    requests = requests_of(plan, columns, _counted(plan, columns, faults))
+    """Return the outages of the clients that count, each with the faults that it met.
+
+    Each of a system's own loads is judged by itself, and so are its new and its kept connections.
+    """
+    counted = _counted(plan, columns, faults)
+    shares = _shares_of_load(plan)
+    if len(shares) < 2:
+        return _outages_of(requests_of(plan, columns, counted), plan, faults)
+    found = []
+    for client, title in shares.items():
+        number = columns.clients.index(client) if client in columns.clients else -1
+        own = _outages_of(requests_of(plan, columns, counted & (columns.client == number)), plan, faults)
+        if own.unmeasured:
+            return Outages(unmeasured=f"{own.unmeasured} ({title})")
+        found += [outage.model_copy(update={"load": title}) for outage in own.found]
+    return Outages(sorted(found, key=lambda outage: outage.from_s))
+
+
+def _shares_of_load(plan: Plan) -> dict[str, str]:
+    """Return what the user calls each share of the URL loads, by the name of its client in the history."""
+    shares = {}
+    for part in plan.load:
+        kinds = {other.keeps_connections for other in plan.load if other.name == part.name}
+        kind = "kept connections" if part.keeps_connections else "new connections"
+        if part.is_url:
+            shares[part.clients[0].name] = ", ".join(
+                filter(None, [part.name, kind if len(kinds) > 1 else ""])
+            )
+    return shares
+
+
+def _outages_of(requests: Requests, plan: Plan, faults: Sequence[JudgedFault]) -> Outages:
     if reason := _obstacle(plan, requests, faults):
         return Outages(unmeasured=reason)
     terms = plan.outage
@@ -119,7 +149,7 @@ def _counted(plan: Plan, columns: Columns, faults: Sequence[JudgedFault]) -> Boo
 
 def _obstacle(plan: Plan, requests: Requests, faults: Sequence[JudgedFault]) -> str:
     """Return why the requests cannot show an outage; empty if they can."""
-    if any(part.endless or (part.command == [] and not part.request) for part in plan.load):
+    if any(part.endless or part.runs_test_commands for part in plan.load):
         return "the load has no single requests"
     if len(requests.due_s) < MIN_WINDOW:
         return f"fewer than {MIN_WINDOW} requests count"

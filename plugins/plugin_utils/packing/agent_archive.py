@@ -32,6 +32,7 @@ PACKAGES = (
     "monitor",
     "oci",
     "packets",
+    "stores",
     "topology",
     "tracing",
     "workloads",

@@ -26,10 +26,10 @@ from .client_options import operations_of, planned_options, wrong_client_options
 from .faults import compile_faults
 from .holders import named_holders, with_all_holders
 from .load import compile_load, default_criteria, load_problems
+from .own_load import own_load_problems
 from .own_tests import (
     naming_problems,
     outage_of,
-    own_load_problems,
     planned_checks,
     promised_restarts,
     tests_of,

@@ -17,7 +17,7 @@ from ...module_utils.workload import all_workloads
 from ..inputs.seeds import sub_seed
 from ..scenario.scenario import Scenario
 from ..scenario.workload import ClientGroup, WeightedWorkload, Workload
-from .own_tests import own_load
+from .own_load import own_load
 
 CONNECTIONS = 100
 """The most connections of a generator without `users`.

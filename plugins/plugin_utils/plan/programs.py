@@ -32,7 +32,7 @@ def program_of(plan: Plan, host: str, run: str, start_wall_ns: int | None, syste
         "systems": sorted(systems, key=lambda name: name != plan.scenario.system),  # the first is sampled
         "faults": [_fault_part(fault, plan, host) for fault in plan.faults if host in fault.nodes],
         "load": [
-            {**as_written(part), "namespace": namespace_of(run, part), **_recovery(plan, part)}
+            {**as_written(part), **_of_run(run, part), **_recovery(plan, part)}
             for part in plan.load
             if part.host == host
         ],
@@ -84,6 +84,22 @@ def checks_part(plan: Plan, host: str, run: str, checks: Sequence[PlannedCheck])
         "recovery_wait_s": min(plan.recovery_wait_s, LONGEST_WAIT_S),
         "calm_from_s": max((fault.end_s for fault in plan.faults), default=plan.duration_s / 2),
     }
+
+
+def _of_run(run: str, part: PlannedLoad) -> Program:
+    """Return the names that set a generator's data apart from that of other runs and generators."""
+    own: Program = {"namespace": namespace_of(run, part)}
+    if part.is_url:
+        own["unique"] = sha256(f"{run}/{part.generator}".encode()).hexdigest()[:8]
+    if part.store:
+        own["store"] = store_of(run, part)
+    return own
+
+
+def store_of(run: str, part: PlannedLoad) -> Program:
+    """Return a generator's store with the table, key or queue that its load has on its host in a run."""
+    place = "testbed_" + sha256(f"{run}/{part.host}/{part.name}".encode()).hexdigest()[:12]
+    return {**as_written(part)["store"], "system": part.system, "place": place}
 
 
 def namespace_of(run: str, part: PlannedLoad) -> str:

@@ -31,6 +31,7 @@ from ..system.system_options import role_variables, wrong_options
 from .attached_limits import plan_problems
 from .client_options import wrong_client_options
 from .compiler import plan_text
+from .own_load import what_is_sent
 from .own_tests import load_hosts, naming_problems, planned_checks, tests_of
 from .playbooks import undeclared_playbooks
 from .value_size import value_size_problems
@@ -186,13 +187,7 @@ def _within(plan: Plan, cluster: ClusterView) -> Iterator[Mistake]:
     for i, part in enumerate(plan.load):
         yield from _unknown(f"load[{i}].host", [part.host], hosts)
         if part.command is not None:
-            own = tests_of(system, cluster)
-            if (
-                not own.has_load
-                or (part.system, part.command) != (system, own.load.arguments if own.load else [])
-                or (part.request and part.request.model_dump()) != (own.load and own.load.request)
-                or part.host not in load_hosts(system, cluster)
-            ):
+            if part.system != system or not _is_own_load(part, cluster):
                 yield Mistake(
                     f"load[{i}].command", given=quoted(part.command), allowed="the load of system.yml"
                 )
@@ -263,3 +258,14 @@ def _addresses(data: Any, cluster: ClusterView, path: tuple[Any, ...] = ()) -> I
             yield Mistake(key_text(here), given=quoted(value), allowed=f"{addresses[key]}, {_HERE}")
         else:
             yield from _addresses(value, cluster, here)
+
+
+def _is_own_load(part: PlannedLoad, cluster: ClusterView) -> bool:
+    """Return whether a generator sends a load of `system.yml`, from one of the hosts that it names."""
+    tests = tests_of(part.system, cluster)
+    load = tests.named_loads.get(part.name)
+    if not (load or tests.antithesis):
+        return False
+    sent = part.model_dump(include={"command", "request", "store", "password_variable"}, exclude_unset=True)
+    wanted = what_is_sent(part.system, part.name, load) if load else {"command": []}
+    return sent == wanted and part.host in load_hosts(part.system, cluster, part.name)

@@ -27,6 +27,8 @@ class Outage(BaseModel):
     """Whether requests were already failing when the run's first fault came, which is then not the cause."""
     until_heal: bool = False
     until_end: bool = False
+    load: str = ""
+    """Which requests it hit, if the run has several loads or both kinds of connections."""
 
     @property
     def length_s(self) -> float:
@@ -41,7 +43,7 @@ class Outage(BaseModel):
     @property
     def words(self) -> str:
         """The length, such as `3.3 s`, `at least 16.0 s` or, for waiting users, `2.0 to 4.1 s`."""
-        return self.length_words("at least")
+        return self.length_words("at least") + (f" ({self.load})" if self.load else "")
 
     def length_words(self, at_least: str) -> str:
         """Return the length; `at_least` marks that of an outage that was cut short."""

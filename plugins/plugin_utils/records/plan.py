@@ -195,6 +195,22 @@ class Plan(Strict):
         return any(part.command is not None for part in self.load)
 
     @property
+    def store_writers(self) -> list[list[PlannedLoad]]:
+        """The generators that write to a store, in groups that share a host, a load, and so a place."""
+        groups: dict[tuple[str, str], list[PlannedLoad]] = {}
+        for part in self.load:
+            if part.store:
+                groups.setdefault((part.host, part.name), []).append(part)
+        return list(groups.values())
+
+    @property
+    def checks_data(self) -> bool:
+        """Whether anything looks at what the system has stored."""
+        return not self.runs_commands or bool(
+            self.store_writers or self.has_checks or self.checks.verify.paths
+        )
+
+    @property
     def has_checks(self) -> bool:
         """Whether there are named checks or assertions to judge."""
         return bool(self.checks.named or self.checks.assertions)
@@ -223,8 +239,8 @@ class Plan(Strict):
         return sum(total(part.levels) / part.generators for part in self.load)
 
     def workloads(self) -> Iterator[tuple[PlannedLoad, list[str]]]:
-        """Yield the first generator of each workload, and the hosts of all its generators."""
-        for _name, parts in groupby(self.load, key=lambda part: part.workload):
+        """Yield the first generator of each workload or named load, and the hosts of all its generators."""
+        for _name, parts in groupby(self.load, key=lambda part: (part.workload, part.name)):
             first, *others = parts
             yield first, list(dict.fromkeys(part.host for part in (first, *others)))
 

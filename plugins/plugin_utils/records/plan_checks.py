@@ -38,6 +38,7 @@ class PlannedCheck(Strict):
     log: str = ""
     database: str = ""
     user: str = ""
+    password_variable: str = ""
     port: int = 0
     violated_status: int = 0
     lists_ids: bool = False
@@ -68,6 +69,8 @@ class PlannedChecks(Strict):
     """The node that has each address, besides its first one."""
     floating_addresses: list[str] = Field(default=[])
     verify: PlannedVerify = PlannedVerify()
+    longest_loss_s: Seconds = 0.0
+    """The seconds of acknowledged writes that a fault may lose; with 0, none."""
 
     @property
     def listing_ids(self) -> list[PlannedCheck]:

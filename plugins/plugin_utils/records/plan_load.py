@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any
+from typing import Annotated, Any, Literal
 
 from pydantic import Field
 
@@ -53,6 +53,30 @@ class PlannedRequest(Strict):
     headers: dict[str, str]
     body: str
     status: list[int]
+    contains: str = ""
+    with_id: bool = False
+
+
+class PlannedStore(Strict):
+    """The database or broker of a load, with the parts of its URL. Only the sending host has the password."""
+
+    kind: Literal["postgresql", "mysql", "redis", "amqp"]
+    hosts: Annotated[list[Annotated[list[str | int], Field(min_length=2, max_length=2)]], Field(min_length=1)]
+    user: str
+    password_variable: str
+    database: str
+    master: str
+    tls_mode: str
+    tls_files: dict[str, str]
+    options: dict[str, str]
+    queue_arguments: dict[str, Any]
+
+    @property
+    def words(self) -> str:
+        """Its URL, without the login and the parameters."""
+        hosts = ",".join(f"{host}:{port}" for host, port in self.hosts)
+        scheme = f"{self.kind}+sentinel" if self.master else self.kind
+        return "/".join(filter(None, [f"{scheme}://{hosts}", self.master, self.database]))
 
 
 class PlannedLoad(Strict):
@@ -81,8 +105,16 @@ class PlannedLoad(Strict):
     clients: Annotated[list[PlannedClient], Field(min_length=1)]
     locustfile: PlannedLocustfile | None = None
     command: list[str] | None = None
-    """What the users run instead of operations; empty for a `request`, and for an image's test commands."""
+    """What the users run instead of operations; empty for a URL, and for an image's test commands."""
     request: PlannedRequest | None = None
+    store: PlannedStore | None = None
+    name: str = ""
+    """The name of a load under `loads` in `system.yml`."""
+    password_variable: str = ""
+    """The name of what a `command` gets as its password."""
+    keeps_connections: bool = False
+    connect_timeout_s: Seconds | None = None
+    """For a store and for kept connections, the time to connect to each host, and to wait for a free one."""
     endless: bool = False
     promise: str | None = None
     replicas: dict[str, str] | None = None
@@ -93,6 +125,16 @@ class PlannedLoad(Strict):
     def has_workload(self) -> bool:
         """Whether it sends the operations of a workload through the system's client."""
         return not self.locustfile and self.command is None
+
+    @property
+    def is_url(self) -> bool:
+        """Whether it sends a system's own load at a rate: over HTTP, or to a store."""
+        return bool(self.request or self.store)
+
+    @property
+    def runs_test_commands(self) -> bool:
+        """Whether the test commands of an image are its load."""
+        return self.command == [] and not self.is_url
 
     @property
     def peak(self) -> float:

@@ -30,6 +30,7 @@ from .outage import FaultCost, Holding, Outage
 from .plan_criteria import PlannedSteadyState
 from .plan_faults import PlannedFault
 from .playbook_runs import JudgedPlaybook
+from .read_back import Loss
 from .run_records import write_json
 
 NAME = "results.json"
@@ -404,6 +405,8 @@ class Results(Part):
     outages: list[Outage] = []
     outages_unknown: str = ""
     """Why outages could not be measured."""
+    losses: list[Loss] = []
+    """The acknowledged writes that the stores of the load have lost, whether or not that is allowed."""
     playbooks: list[JudgedPlaybook] = []
     holdings: list[Holding] = []
     load: LoadResults = LoadResults()

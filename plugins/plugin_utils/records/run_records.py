@@ -14,7 +14,7 @@ from pydantic import BaseModel, TypeAdapter, ValidationError
 
 from ...module_utils.record_format import UnknownFormat, require_known_format
 from ..inputs.validation import InputError
-from . import earlier_keys
+from . import earlier_keys, read_back
 from .detection import Detection
 from .exits import NodeExits, read_exits
 from .format_1 import with_checksums
@@ -82,6 +82,7 @@ class RunRecords:
     playbooks: dict[str, PlaybookRun] = field(default_factory=dict)
     cpu: list[Entry] = field(default_factory=list)
     maps: RunMaps | None = None
+    reads: list[read_back.ReadBack] = field(default_factory=list)
     problems: list[str] = field(default_factory=list)
     would_have_caught: list[Detection] | None = None
     """Planted violations; the judge adds them if the run has passed otherwise."""
@@ -129,6 +130,10 @@ def read_run(folder: Path) -> RunRecords:
     records.playbooks = read_playbook_runs(folder, records.problems)
     records.cpu = _cpu(folder / "cpu.jsonl", records.problems)
     records.maps = _maps(folder, records.problems)
+    try:
+        records.reads = read_back.read_reads(folder)
+    except (OSError, ValueError):
+        records.problems.append(f"{read_back.NAME} cannot be read.")
     if records.plan:
         records.log_errors, records.unread_logs = search_logs(folder, records.plan.logs)
         if records.run.get("records_exits"):

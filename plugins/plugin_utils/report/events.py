@@ -178,7 +178,7 @@ class Course:
         """Say how many of some writes were acknowledged in time, and by which nodes."""
         succeeded = [one for one in writes if one.outcome == "ok"]
         done = Counter(one.node for one in succeeded if (one.complete_ns or 0) <= until_s * 1e9)
-        own = "request" if any(part.request for part in self.plan.load) else "load command"
+        own = "request" if any(part.is_url for part in self.plan.load) else "load command"
         what = counted(len(writes), own if self.plan.runs_commands else "write")
         nodes = listed([f"{count} on {printable(node)}" for node, count in done.most_common(7) if node])
         text = f". Meanwhile {done.total()} of {what} succeeded{f': {nodes}' * bool(nodes)}" * bool(writes)
@@ -192,6 +192,11 @@ class Course:
                     yield Event(next(same)[0], (node,), ROLE, INFO, f"{'now ' * bool(place)}reports: {role}")
 
     def _outage_events(self) -> Iterator[Event]:
+        for loss in self.results.losses:
+            words = (
+                f"{counted(loss.count, 'write')} will be lost, acknowledged from here to {loss.to_s:.1f} s"
+            )
+            yield Event(loss.from_s, (), CHECK, WARNING, words)
         for outage in self.results.outages:
             yield Event(outage.from_s, (), CHECK, WARNING, f"an outage of {outage.words} begins")
         for holding in self.results.holdings:

@@ -96,10 +96,16 @@ def load_words(part: PlannedLoad) -> str:
 
 def command_words(part: PlannedLoad, hosts: Sequence[str]) -> str:
     """Describe a system's own load. Commands and queries are left out, as they may have a password."""
+    start = f"{printable(part.name)}: " if part.name else ""
+    halves = " on new and kept connections" if part.generators > len(hosts) else ""
+    kept = " on kept connections" if part.keeps_connections else halves
+    rest = f"{load_words(part)}{kept} from {listed(hosts)}, {timeout_words(part)}"
+    if part.store:
+        return f"{start}writes to {printable(part.store.words, 200)}: {rest}"
     if request := part.request:
         scheme = "https" if request.tls else "http"
         url = printable(f"{scheme}://{request.authority}{request.path.partition('?')[0]}", 200)
-        return f"{request.method} {url}: {load_words(part)} from {listed(hosts)}, {timeout_words(part)}"
+        return f"{start}{request.method} {url}: {rest}"
     what = "the command of system.yml" if part.command else "the test commands of Antithesis"
     return f"{what} on {listed(hosts)}, {part.peak:g} at a time"
 

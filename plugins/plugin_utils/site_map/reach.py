@@ -11,7 +11,7 @@ from ..records.site_map import End, SiteMap
 from .roles import is_in
 
 
-def _busy_ends(site_map: SiteMap) -> set[End]:
+def busy_ends(site_map: SiteMap) -> set[End]:
     """Return both ends of what grows: a worker that only fetches jobs is reached too."""
     flows = [flow for flow in site_map.flows if flow.grows]
     return {flow.callee for flow in flows} | {flow.caller for flow in flows if not flow.is_load}
@@ -21,7 +21,7 @@ def unreached(site_map: SiteMap, groups: Sequence[PeerGroup]) -> list[PeerGroup]
     """Return the groups that no request reaches; none if the map cannot tell."""
     if not site_map.has_load:
         return []
-    ends = _busy_ends(site_map)
+    ends = busy_ends(site_map)
     known = (group for group in groups if site_map.problems.keys().isdisjoint(group.nodes))
     return [group for group in known if not any(_may_be_in(end, group, groups) for end in ends)]
 
@@ -34,7 +34,7 @@ def _may_be_in(end: End, group: PeerGroup, groups: Sequence[PeerGroup]) -> bool:
 
 def reached_tiers(site_map: SiteMap, tiers: Mapping[str, str]) -> set[str]:
     """Return the tiers that a request passes, given the tier of each host."""
-    return {tiers[end.host] for end in _busy_ends(site_map) if end.host in tiers}
+    return {tiers[end.host] for end in busy_ends(site_map) if end.host in tiers}
 
 
 def tiers_left_out(site_map: SiteMap, tiers: Mapping[str, str], idle_hosts: Collection[str]) -> list[str]:

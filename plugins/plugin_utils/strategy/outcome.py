@@ -20,6 +20,7 @@ from ..records.anomaly_kinds import KINDS
 from ..records.detection import Detection
 from ..records.judgement import CHECK, HANGS, NO_ANSWER, SERVER_DOWN, Doubt, Judgement
 from ..records.outage import FaultCost
+from ..records.read_back import Loss
 from ..records.results import Results
 from ..records.run_records import RunRecords
 from ..records.run_state import RunState
@@ -48,6 +49,7 @@ REDEPLOYED = "The playbooks ran again"
 """The topic of the remark on an episode for which a restore of its twin was not enough."""
 MOST_VIOLATED = 10
 MAX_HOLDINGS = 50
+MAX_LOSSES = 3
 LONGEST_SENTENCE = 400
 LONGEST_LIST = 8000
 
@@ -115,6 +117,10 @@ class Outcome(BaseModel):
     takeover: Takeover | None = None
     cost: FaultCost | None = None
     """The longest outages and the failed requests of all its faults; None if they were not measured."""
+    losses: list[Loss] = []
+    """The largest losses of acknowledged writes."""
+    lost: int = 0
+    """The number of all lost writes."""
     stayed_down: bool = False
     """Whether a unit had not come back by itself before a heal."""
     was_still_stopping: bool = False
@@ -209,6 +215,8 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
         lab_share=results.machine.lab if results.machine else 0.0,
         starvation=_starvation(results), was_still_stopping=_was_still_stopping(results),
         refused=_missed_faults(results), site_map=records.maps.loaded if records.maps else None,
+        lost=sum(loss.count for loss in results.losses),
+        losses=sorted(results.losses, key=lambda loss: -loss.count)[:MAX_LOSSES],
         takeover=records.maps.takeover if records.maps else None,
         roles={name: role.node for name, role in records.plan.site.roles.items()} if records.plan else {},
     )  # fmt: skip
@@ -270,7 +278,7 @@ def _connections(records: RunRecords) -> list[tuple[str, str]]:
 def _failures_by_source(judgements: Sequence[Judgement]) -> Iterator[list[tuple[str, Judgement]]]:
     """Yield the kinds of failures of each check, and then those of the servers, the gravest first."""
     failed = [judgement for judgement in judgements if judgement.verdict == "fail" and judgement.kinds]
-    of_histories = [judgement for judgement in failed if judgement.rule == "history"]
+    of_histories = [judgement for judgement in failed if judgement.rule in ("history", "lost_writes")]
     violated = [judgement for judgement in failed if judgement.kinds[0].startswith(CHECK)]
     of_servers = [judgement for judgement in failed if judgement not in (*of_histories, *violated)]
     # Whatever else went wrong is the likelier cause of missing answers.

@@ -123,7 +123,8 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None, url_rate: i
         tests.require_load()
     if "workload" not in data and tests.has_load:
         data = {**data, "workload": {"engine": "command"}}
-        if url_rate and tests.load and tests.load.url and "rate" not in tests.load.model_fields_set:
+        loads = tests.named_loads.values()
+        if url_rate and loads and all(load.request and "rate" not in load.model_fields_set for load in loads):
             data["workload"]["rate"] = url_rate
     if is_open := _leaves_load_open(data.get("workload")):
         data = {**data, "workload": {**data["workload"], "rate": RATE}}

@@ -5,15 +5,27 @@
 from __future__ import annotations
 
 import contextlib
+import re
 from collections.abc import Iterable, Mapping
+from pathlib import Path
 from typing import Any
 
+from ...module_utils.linux.files import read_json
 from ...module_utils.load.client_variables import VALUES, is_secret_variable
 from ...module_utils.mistake import Mistake
 from ..inputs.validation import InputError, word
 
 NAMES = "testbed_client_variables"
 """The variable of a host with the names of all that its clients use."""
+KNOWN = "testbed_client_values"
+"""The variable of a host with further values by name. They are in hex, so that none is a template."""
+SITE_VALUES = "testbed_site_values"
+"""The variable with the path of the values that a twin has read from the user's inventory."""
+
+
+def as_known(values: Mapping[str, str]) -> dict[str, str]:
+    """Return values in the form of the variable `KNOWN`."""
+    return {name: value.encode(errors="surrogateescape").hex() for name, value in values.items()}
 
 
 def client_names(variables: Mapping[str, Any]) -> list[str]:
@@ -32,9 +44,24 @@ def client_values(names: Iterable[str], variables: Mapping[str, Any]) -> dict[st
     values = {}
     for name in names:
         with contextlib.suppress(Exception):  # undefined, or encrypted with another password
-            if isinstance(value := variables[name], (str, int, float)):
+            if isinstance(value := _look_up(name, variables), (str, int, float)):
                 values[name] = str(value)
     return values
+
+
+def _look_up(name: str, variables: Mapping[str, Any]) -> Any:
+    """Return a variable, or a part of one; the testbed's own variables go before those of the user's site."""
+    if name in variables:
+        return variables[name]
+    if name in variables.get(KNOWN, ()):
+        return bytes.fromhex(variables[KNOWN][name]).decode(errors="surrogateescape")
+    first, *steps = re.findall(r"\w+", name)
+    if first not in variables:
+        return (read_json(Path(variables[SITE_VALUES])) or {})["values"][name]
+    value = variables[first]
+    for step in steps:
+        value = value[int(step)] if step.isdigit() and not isinstance(value, Mapping) else value[step]
+    return value
 
 
 def required_values(names: Iterable[str], variables: Mapping[str, Any], host: str) -> dict[str, str]:
@@ -42,6 +69,8 @@ def required_values(names: Iterable[str], variables: Mapping[str, Any], host: st
     values = client_values(names, variables)
     if missing := sorted(set(names) - set(values)):
         allowed = "text from -e @FILE; in a lab, also from the inventory or its unlocked vault"
+        if SITE_VALUES in variables:
+            allowed = "text from your inventory, its group_vars or its vault, or from -e in twin.arguments"
         raise InputError(
             [
                 Mistake(
@@ -51,6 +80,16 @@ def required_values(names: Iterable[str], variables: Mapping[str, Any], host: st
             ]
         )
     return values
+
+
+def missing_names(task_vars: Mapping[str, Any]) -> list[str]:
+    """Return the variables that the clients of any host lack."""
+    missing: set[str] = set()
+    for host in _hosts(task_vars):
+        variables = task_vars["hostvars"][host]
+        names = variables.get(NAMES, ())
+        missing |= set(names) - client_values(names, variables).keys()
+    return sorted(missing)
 
 
 def require_client_values(task_vars: Mapping[str, Any]) -> None:

@@ -14,6 +14,7 @@ from pydantic import BeforeValidator, Field, JsonValue, PlainValidator, Validati
 
 from ...module_utils.load.client_variables import is_variable, with_values
 from ...module_utils.mistake import Mistake, Mistakes
+from ...module_utils.stores.connection import FOR_MYSQL_8
 from ...module_utils.values import not_among
 from ..inputs.fields import AS_IT_IS, RegularExpression, one_of
 from ..inputs.forms import allows, also_takes
@@ -265,8 +266,8 @@ class Sql(Driver):
 
     @property
     def optional_packages(self) -> list[str]:
-        """MySQL 8 asks for an encrypted password after each restart; MariaDB does not."""
-        return ["python3-cryptography"] if self.server == "mysql" else []
+        """The library that only MySQL 8 needs."""
+        return [FOR_MYSQL_8] if self.server == "mysql" else []
 
 
 class Redis(Driver):

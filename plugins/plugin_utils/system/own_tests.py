@@ -6,12 +6,11 @@ from __future__ import annotations
 
 import contextlib
 import re
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from typing import Annotated, Any, ClassVar
 
 from pydantic import AfterValidator, BeforeValidator, Field, PrivateAttr, model_validator
 
-from ...module_utils.checks.executing import MOST_COMMANDS
 from ...module_utils.checks.sighting import EVENTUALLY, RULES, SOMETIMES
 from ...module_utils.mistake import Mistake, Mistakes
 from ...module_utils.values import flag, quoted, text
@@ -19,22 +18,21 @@ from ..inputs.fields import Duration, RegularExpression, one_of
 from ..inputs.forms import also_takes, durations
 from ..inputs.hand_written import HandWritten, as_declared
 from ..inputs.printable import printable
-from ..inputs.validation import Source, as_duration
+from ..inputs.validation import Source
 from .accepted_failure import AcceptedFailure, Text
-from .commands import Command, ScriptLine, long_form, short_for_command
+from .commands import Command, ScriptLine, long_form
 from .outage import OutageTerms
-from .url_request import URL_ALONE, Headers, Method, Url, planned_request
+from .own_load import AnyLoad, OwnLoad, OwnPassword, Time
+from .passwords import Secret, parse_secret
 
-MOST_CHECKS, LONGEST_S = 20, 300.0
+MOST_CHECKS = 20
+MAX_LOADS = 8
 ACKNOWLEDGED = "acknowledged"
 EXACTLY_ONCE = "everything acknowledged is there exactly once"
 """The name of a check under `acknowledged` that was given none."""
 MAX_PROMISED_OUTAGE_S = 120.0
 MAX_DIFFERENCES = 100
-MAX_URL_RATE = 500
-MAX_URL_TIMEOUT_S = 120.0
-OF_COMMANDS = ("users", "endless")
-OF_URLS = ("rate", "timeout", "method", "headers", "body", "status")
+MAX_PROMISED_LOSS_S = 600.0
 URL = re.compile(
     r"http://(?P<host>(?P<service>[\w.-]+)(:(?P<port>[0-9]{1,5}))?)(?P<path>[/?][!-~]*)?", re.ASCII
 )
@@ -45,7 +43,7 @@ ONLY_UNDER = {
 }
 ONLY_WITH = {
     "database": ("sql",), "user": ("sql",), "violated_status": ("command", "shell", "http"),
-    "port": ("sql",),
+    "port": ("sql",), "password": ("command", "shell", "sql"),
     "in_": ("command", "shell", "sql", "log"),
     **dict.fromkeys(("every", "timeout"), ("command", "shell", "sql", "http")),
 }  # fmt: skip
@@ -55,12 +53,6 @@ def _url(given: str) -> str:
     if not (match := URL.fullmatch(given.strip())) or not 0 < int(match["port"] or 80) < 2**16:
         raise Mistake(given=quoted(given), allowed="a URL such as http://SERVICE:8080/path")
     return match[0]
-
-
-def _bounded(seconds: float) -> float:
-    if not 0.1 <= seconds <= LONGEST_S:
-        raise Mistake(given=as_duration(seconds), allowed="from 100ms to 5m")
-    return seconds
 
 
 @also_takes("boolean")
@@ -76,7 +68,7 @@ def _restarted(given: Any) -> Any:
     return None if given == [] else _services(given)
 
 
-Time = Annotated[Duration, AfterValidator(_bounded), durations(0.1, LONGEST_S)]
+LoadName = Annotated[str, BeforeValidator(text(r"\w[\w -]{0,29}", "a name of at most 30 letters and digits"))]
 CheckName = Annotated[
     str,
     BeforeValidator(text(r"\S[^\x00-\x1f]{0,99}", "a name of at most 100 characters")),
@@ -112,6 +104,10 @@ class Check(Command):
     """Only with `sql`: the user.
     Default: from the service's variables
     """
+    password: OwnPassword = Field(default="", repr=False)
+    """[A password](loads.md#passwords), best as `"{{ NAME }}"`, with which `sql` logs in. A command gets it
+    in `$TESTBED_PASSWORD`.
+    """
     port: Annotated[int, Field(ge=1, lt=2**16)] | None = None
     """Only with `sql`: the port.
     Default: from the service's variables; MariaDB and MySQL use their socket
@@ -143,6 +139,11 @@ class Check(Command):
             )
         return self
 
+    @property
+    def secret(self) -> Secret:
+        """The check's password."""
+        return parse_secret(self.password)
+
     def misfits(self, rule: str) -> Iterator[Mistake]:
         """Yield a problem for each key that has no meaning under a rule."""
         for key in sorted(self.model_fields_set & ONLY_UNDER.keys()):
@@ -152,70 +153,18 @@ class Check(Command):
                 )
 
 
-class OwnLoad(Command):
-    """A command that each of some users runs again and again, or a URL that is requested at a rate."""
-
-    text_has_shell: ClassVar[bool] = True
-    alternatives: ClassVar[tuple[str, ...]] = ("url",)
-
-    command: ScriptLine | None = None
-    """A command that each user runs in a loop. It should exit with status 0 when it has worked."""
-    users: Annotated[int, Field(ge=1, le=MOST_COMMANDS)] = 1
-    """Only for a command: how many run it at once on each host."""
-    endless: bool = False
-    """Set it for a command that does not exit by itself. It gets SIGTERM soon after the load ends."""
-    url: Url | None = None
-    """Instead of a command: an `http` or `https` URL with an IPv4 address or a name, which is requested at a
-    fixed rate.
-    """
-    rate: Annotated[float, Field(ge=1, le=MAX_URL_RATE)] = 50.0
-    """Only for a URL: the requests per second, of all senders together."""
-    timeout: Annotated[Time, Field(le=MAX_URL_TIMEOUT_S), durations(0.1, MAX_URL_TIMEOUT_S)] | None = None
-    """Only for a URL: the time limit for an answer.
-    Default: `2s`, or twice `outage.slow` if that is longer
-    """
-    method: Method = "GET"
-    """Only for a URL: the method of the request."""
-    headers: Headers = Field(default={})
-    """Only for a URL: the headers, which `plan.json` stores. `Host` also names the server for TLS."""
-    body: Annotated[str, Field(max_length=2**16)] = ""
-    """Only for a URL: the body, which `plan.json` stores."""
-    status: list[Annotated[int, Field(ge=200, le=599)]] = Field(default=[])
-    """Only for a URL: the statuses that are a success.
-    Default: any of 2xx
-    """
-
-    @model_validator(mode="after")
-    def _has_keys_of_its_kind(self) -> OwnLoad:
-        own, other = ("a url", "a command") if self.url else ("a command", "a url")
-        misplaced = OF_COMMANDS if self.url else OF_URLS
-        for key in misplaced:
-            if key in self.model_fields_set:
-                raise Mistake(key, given=f"with {own}", allowed=f"with {other}")
-        return self
-
-    @property
-    def request(self) -> dict[str, Any] | None:
-        """The `request` of a plan; None for a command."""
-        if self.url is None:
-            return None
-        return planned_request(self.url, self.method, self.headers, self.body, self.status)
-
-
-@short_for_command
-def _load_in_long_form(given: Any) -> Any:
-    if isinstance(given, str) and URL_ALONE.fullmatch(given):
-        return {"url": given}
-    return long_form(given)
-
-
-def _load_without_ids(load: OwnLoad | None) -> str:
-    """Describe a load that can acknowledge no id; empty for any other."""
-    if load is None:
+def _why_no_ids(loads: Collection[OwnLoad]) -> str:
+    """Describe loads that can acknowledge no id; empty if one can."""
+    if not loads:
         return "without a load"
-    if load.url:
-        return "with a URL as the load"
-    return "with an endless load" if load.endless else ""
+    if any(load.with_id or not (load.url or load.endless) for load in loads):
+        return ""
+    return "with a URL as the load" if any(load.url for load in loads) else "with an endless load"
+
+
+def load_key(name: str) -> str:
+    """Return the key of a load in `system.yml`."""
+    return f"loads.{name}" if name else "load"
 
 
 def is_playbook(path: str) -> bool:
@@ -277,8 +226,10 @@ def _with_name(given: Any) -> Any:
 class OwnTests(HandWritten):
     """`antithesis` names the services whose test commands are the load; `true` only judges assertions."""
 
-    load: Annotated[OwnLoad, BeforeValidator(_load_in_long_form)] | None = None
-    """A URL or a command that uses the system. A scenario without a `workload` sends it."""
+    load: AnyLoad | None = None
+    """[A URL or a command](loads.md) that uses the system. A scenario without a `workload` sends it."""
+    loads: Annotated[dict[LoadName, AnyLoad], Field(max_length=MAX_LOADS)] = Field(default={})
+    """Instead of `load`: [several URLs](loads.md#several-loads) by name, which are used side by side."""
     always: Checks = Field(default={})
     """Checks, by name, that must find nothing during the load and at the very end."""
     eventually: Checks = Field(default={})
@@ -286,8 +237,8 @@ class OwnTests(HandWritten):
     sometimes: Checks = Field(default={})
     """Checks, by name, that must find something at least once in a search, which is otherwise `unknown`."""
     acknowledged: Annotated[Checks, BeforeValidator(_with_name)] = Field(default={})
-    """A [check](system.md#checks) that lists the stored ids. The load must be a command that sends
-    `$TESTBED_ID` and exits. If it succeeded, its id must be listed exactly once.
+    """A [check](system.md#checks) that lists the stored ids. The load must send `$TESTBED_ID`: a command
+    that exits, or a URL `with_id`. If it succeeded, its id must be listed exactly once.
     """
     verify: Annotated[Verify, BeforeValidator(_verify_in_long_form)] | None = None
     """Your testinfra tests and playbooks, which run before the faults and after the recovery."""
@@ -310,6 +261,13 @@ class OwnTests(HandWritten):
     ) = None
     """[The longest outage](outages.md#the-promise) that a search accepts for one crash, stop, pause, restart,
     cut or reboot.
+    """
+    longest_loss: (
+        Annotated[Duration, Field(le=MAX_PROMISED_LOSS_S), durations(0, MAX_PROMISED_LOSS_S)] | None
+    ) = None
+    """How many seconds of acknowledged writes a fault [may lose](loads.md#lost-writes), if the load is a
+    database or a broker.
+    Default: no write may be lost
     """
     outage: OutageTerms = OutageTerms()
     """What counts as an outage, and where `longest_outage` applies."""
@@ -342,6 +300,18 @@ class OwnTests(HandWritten):
         return [(rule, name, check) for rule in rules for name, check in getattr(self, rule).items()]
 
     @property
+    def named_loads(self) -> dict[str, OwnLoad]:
+        """All loads by name; that of `load` is empty."""
+        return {"": self.load} if self.load else dict(self.loads)
+
+    @property
+    def with_passwords(self) -> dict[str, OwnLoad | Check]:
+        """The loads and the checks that have a password, by their keys."""
+        every: dict[str, OwnLoad | Check] = {load_key(name): load for name, load in self.named_loads.items()}
+        every |= {f"{rule}.{name}": check for rule, name, check in self.checks}
+        return {key: user for key, user in every.items() if user.secret != Secret()}
+
+    @property
     def test_commands(self) -> dict[str, Command]:
         """The load and the checks that run a command, by their keys."""
         every: dict[str, Command | None] = {f"{rule}.{name}": check for rule, name, check in self.checks}
@@ -356,7 +326,7 @@ class OwnTests(HandWritten):
     @property
     def has_load(self) -> bool:
         """Whether the system can be tested without a client."""
-        return bool(self.load or self.antithesis)
+        return bool(self.named_loads or self.antithesis)
 
     @model_validator(mode="after")
     def _sound_tests(self) -> OwnTests:
@@ -367,18 +337,29 @@ class OwnTests(HandWritten):
                 problems.append(
                     Mistake(f"{rule}.{name}", given=f"also under {rules[name]}", allowed="each name once")
                 )
-        if self.load and self.antithesis:
+        problems += self._load_problems()
+        if self.named_loads and self.antithesis:
             problems.append(
                 Mistake("antithesis", given="services together with load", allowed="true, or no load")
             )
-        if self.acknowledged and (given := _load_without_ids(self.load)):
+        if self.acknowledged and (given := _why_no_ids(self.named_loads.values())):
             problems.append(
                 Mistake(
                     "acknowledged",
                     given=given,
-                    allowed="with a load whose command sends $TESTBED_ID and exits",
+                    allowed="with a load that sends $TESTBED_ID: a command that exits, or a URL with_id",
                 )
             )
         if problems:
             raise Mistakes(problems)
         return self
+
+    def _load_problems(self) -> Iterator[Mistake]:
+        if self.load and self.loads:
+            yield Mistake("loads", given="together with load", allowed="one of them")
+        for name, load in self.loads.items():
+            if not load.url:
+                yield Mistake(f"loads.{name}", given="a command", allowed="a URL; a command goes under load")
+        if self.longest_loss is not None and not any(load.store for load in self.named_loads.values()):
+            allowed = "with the URL of a database or a broker as a load"
+            yield Mistake("longest_loss", given="without a load whose writes are read back", allowed=allowed)

@@ -30,7 +30,7 @@ from .client_files import files_in, is_in
 from .clients import AnyClient, Client, Operation, Program, parse_client
 from .commands import Command
 from .metrics_path import checked_path
-from .own_tests import OwnTests
+from .own_tests import OwnTests, load_key
 from .reset_steps import KILL, AnyRecoveryStep, AnyResetStep
 from .system_options import Option
 from .tier_units import parse_tiers
@@ -247,7 +247,7 @@ class System(OwnTests):
     @model_validator(mode="before")
     @classmethod
     def _load_replaces_workloads(cls, given: Any) -> Any:
-        has_load = isinstance(given, dict) and (given.get("load") or given.get("antithesis"))
+        has_load = isinstance(given, dict) and any(map(given.get, ("load", "loads", "antithesis")))
         return {"workloads": [], **given} if has_load else given
 
     @model_validator(mode="after")
@@ -366,7 +366,16 @@ class System(OwnTests):
     def _named_files(self) -> dict[str, str]:
         own = self._files_of(self.client) if self.client else {}
         listed = {f"client_files[{place}]": name for place, name in enumerate(self.client_files)}
-        return listed | {f"client.{key}": name for key, name in own.items()}
+        return listed | {f"client.{key}": name for key, name in own.items()} | self._files_of_stores()
+
+    def _files_of_stores(self) -> dict[str, str]:
+        """Return the certificates in the loads' URLs, apart from those that the sending host has itself."""
+        files = {}
+        for name, load in self.named_loads.items():
+            for setting, path in load.store.tls_files.items() if load.store else ():
+                if not path.startswith("/"):
+                    files[f"{load_key(name)}.url ({setting})"] = path
+        return files
 
     def _files_in_commands(self) -> list[tuple[str, str]]:
         """Return the key of each command of the observers with each file that the command names."""
@@ -399,7 +408,11 @@ class System(OwnTests):
     def load_packages(self) -> list[str]:
         """The packages of a host that generates load."""
         for_commands = ["curl"] * bool(self.observer_commands)
-        return [*self.client_packages, *for_commands, *(self.client.packages if self.client else ())]
+        return [
+            *self.client_packages,
+            *for_commands,
+            *(self.client.packages if self.client else ()),
+        ]
 
     @property
     def node_packages(self) -> list[str]:

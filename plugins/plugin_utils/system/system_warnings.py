@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.checks.http_request import ID_PLACEHOLDER
 from ...module_utils.mistake import Mistake
 from ...module_utils.workload import workload_class
 from ..inputs.validation import key_text, no_effect
@@ -16,6 +17,7 @@ from .actions import Action
 from .client_warnings import client_warnings
 from .clients import Client
 from .image_system import TEMPLATED
+from .own_tests import ACKNOWLEDGED, EXACTLY_ONCE, load_key
 from .reset_steps import ResetStep
 from .role_files import never_reads
 from .shell_syntax import shell_warning
@@ -30,9 +32,15 @@ PROBES = ("health", "read", "write", "version")
 def system_warnings(system: System, data: dict[str, Any], role: Path) -> Iterator[Mistake]:
     """Yield a warning for each such part; `data` is the file as it was written."""
     container = {key: each for key, each in (data.get("container") or {}).items() if key not in TEMPLATED}
-    yield from template_warnings(
-        {key: data[key] for key in data if key not in EXPANDED} | {"container": container}
-    )
+    with_variables = {key for key, user in system.with_passwords.items() if user.secret.variable}
+    expanded = {f"{key}{part}" for key in with_variables for part in ("", ".url", ".password")}
+    if f"{ACKNOWLEDGED}.{EXACTLY_ONCE}" in with_variables:
+        expanded.add(f"{ACKNOWLEDGED}.password")
+    templated = {key: data[key] for key in data if key not in EXPANDED} | {"container": container}
+    yield from (warning for warning in template_warnings(templated) if warning.key not in expanded)
+    for name, load in system.named_loads.items():
+        if load.request and not load.with_id and ID_PLACEHOLDER in f"{load.url} {load.body}":
+            yield Mistake(load_key(name), f"{ID_PLACEHOLDER} is sent as it is written; add `with_id: true`")
     for key in () if system.units else system.exit_rules:
         yield no_effect(key, "only the exits of units are noticed, and there are none")
     if system.recovery_step_after and not system.recovery_step:

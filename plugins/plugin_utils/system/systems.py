@@ -111,7 +111,7 @@ def read_system(name: str) -> System:
 
 def _is_untested(data: object, role: Path) -> bool:
     """Whether a role has no load, client or workloads. It can be deployed, which only a twin allows."""
-    keys = {"load", "antithesis", "client", "workloads", "container", "compose"}
+    keys = {"load", "loads", "antithesis", "client", "workloads", "container", "compose"}
     return isinstance(data, dict) and keys.isdisjoint(data) and not (role / "files/client.py").exists()
 
 

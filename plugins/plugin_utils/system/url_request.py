@@ -17,14 +17,15 @@ from ..inputs.forms import also_takes
 
 URL_ALONE = re.compile(r"\s*https?://\S*\s*", re.IGNORECASE)
 SET_BY_THE_TESTBED = ("connection", "content-length", "transfer-encoding")
-_HOST = re.compile(r"[\w-]{1,63}(\.[\w-]{1,63})*\.?", re.ASCII)
+HOST = re.compile(r"[\w-]{1,63}(\.[\w-]{1,63})*\.?", re.ASCII)
 
 
-def _url(given: str) -> str:
+def checked_url(given: str) -> str:
+    """Return an HTTP URL without blanks around it; raises a Mistake."""
     allowed = "a URL such as http://ADDRESS:8080/path, with an IPv4 address or a name"
     try:
         parts = urlsplit(given.strip())
-        is_valid = parts.port != 0 and _HOST.fullmatch(parts.hostname or "")
+        is_valid = parts.port != 0 and HOST.fullmatch(parts.hostname or "")
     except ValueError:
         is_valid = False
     if "@" in re.split(r"[/?]", given.partition("//")[2])[0]:
@@ -50,7 +51,6 @@ def _header_value(given: Any) -> str:
     return value
 
 
-Url = Annotated[str, AfterValidator(_url)]
 Method = Annotated[
     str, BeforeValidator(text(r"[A-Za-z]{1,20}", "an HTTP method, such as POST")), AfterValidator(str.upper)
 ]

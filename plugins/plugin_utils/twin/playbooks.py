@@ -18,7 +18,7 @@ from ...module_utils.lab.paths import LabPaths
 from ..cluster.twin_hosts import TwinLab
 from ..inputs.arguments import LOGIN_PROMPT_OPTIONS
 from ..inputs.printable import printable
-from ..users_ansible import task_events
+from ..users_ansible import task_events, variables
 from ..users_ansible.handlers import Handlers, parse_handlers
 from ..users_ansible.installation import UsersAnsible, find_ansible
 from ..users_ansible.outcome import Playbook, TaskResult, parse_tasks
@@ -116,6 +116,23 @@ class Deployment:
                 task.obstacle = self._obstacle(task, blocked)
         return status, tasks
 
+    def look_up(self, names: Sequence[str]) -> dict[str, str]:
+        """Return those of some variables that the user's inventory has; raises InputError or LabError.
+
+        Their lookups run inside the seal, so they give what the playbooks get.
+        """
+        home = (self.lab.folder / self.lab.site.twin.playbooks[0]).parent
+        with self._opened(lambda _line: None, []) as seal:
+            (seal.shared / "looking").mkdir()
+            playbook = variables.write_playbook(
+                seal.shared / "looking", entering.INSIDE / "looking", home, names
+            )
+            command = self._command(seal, Playbook([str(playbook)]))
+            seal.run(
+                command, self.lab.folder, self._environment(seal) | variables.PLAIN_RUN, lambda _line: None
+            )
+            return variables.parse_answers(seal.read_file(f"looking/{variables.ANSWERS}"))
+
     def _obstacle(self, task: TaskResult, blocked: Sequence[str]) -> str:
         if blocked:
             return (
@@ -182,8 +199,8 @@ class Deployment:
         seal.replace_file(sources[0], json.dumps(self.inputs.inventory.copy_for(self.lab_addresses)))
         for source in sources[1:]:
             seal.replace_file(source, no_hosts)
-        for name, variables in logins.host_overrides(self.lab.site, self.inputs.inventory).items():
-            seal.add_file(f"inventory/host_vars/{name}.json", json.dumps(variables))
+        for name, overrides in logins.host_overrides(self.lab.site, self.inputs.inventory).items():
+            seal.add_file(f"inventory/host_vars/{name}.json", json.dumps(overrides))
         return [*sources, seal.add_file("inventory/hosts.json", no_hosts)]
 
     def _environment(self, seal: Seal) -> dict[str, str]:
@@ -224,13 +241,13 @@ def without_task_selection(arguments: Sequence[str]) -> list[str]:
     return kept
 
 
-def running_twin(lab: TwinLab, variables: Mapping[str, Any]) -> Deployment:
+def running_twin(lab: TwinLab, task_vars: Mapping[str, Any]) -> Deployment:
     """Return a twin, or a search's copy of one, with a task's variables; raises InputError or LabError."""
-    state_dir = Path(variables["testbed_state_dir"])
+    state_dir = Path(task_vars["testbed_state_dir"])
     inputs = stored(LabPaths(state_dir, lab.original_id).secrets)
     if inputs is None:
         raise LabError(f"the twin {lab.original_id} is not up; run `testbed up`")
-    hostvars = variables["hostvars"]
+    hostvars = task_vars["hostvars"]
     addresses = {node.name: str(hostvars[node.name]["testbed_lab_address"]) for node in lab.cluster.nodes}
     ansible = find_ansible(lab.folder, lab.site.twin.ansible_playbook)
-    return Deployment(lab, LabPaths(state_dir, str(variables["testbed_id"])), addresses, ansible, inputs)
+    return Deployment(lab, LabPaths(state_dir, str(task_vars["testbed_id"])), addresses, ansible, inputs)

@@ -4,24 +4,14 @@
 
 from __future__ import annotations
 
-import os
-import re
-import stat
-import tempfile
 from collections.abc import Iterator, Mapping, Sequence
-from pathlib import Path
 
 import yaml
 
 from ...module_utils.words import listed
+from .open_line import OPEN_UNITS, with_lines
 from .running import Survey
 
-UNTOUCHED = "units: {} # the first `testbed up` fills in what the playbooks have started"
-"""The line in a new `system.yml`."""
-_UNTOUCHED_LINE = re.compile(
-    rb"(?:\A(?:\xef\xbb\xbf)?|(?<=[\r\n]))(?P<line>%b[ \t]*)(?P<end>\r\n|\r|\n|\Z)"
-    % re.escape(UNTOUCHED.encode())
-)
 MAX_NAMED = 6
 
 Tiers = Mapping[str, Sequence[str]]
@@ -42,39 +32,14 @@ def managed_lines(managed: Sequence[str]) -> list[str]:
     return [f"managed: {_as_yaml(managed)} # {comment}"] if managed else []
 
 
-def is_untouched(content: bytes) -> bool:
-    """Return whether a `system.yml` still has the line that asks for a proposal."""
-    return bool(_UNTOUCHED_LINE.search(content))
-
-
 def with_tiers(content: bytes, tiers: Tiers, managed: Sequence[str] = ()) -> bytes:
-    """Return a `system.yml` with tiers in place of its untouched line; all other bytes stay. Pure."""
-    match = _UNTOUCHED_LINE.search(content)
-    if not match:
-        return content
-    line_end = match["end"] or (b"\r\n" if b"\r\n" in content else b"\n")
+    """Return a `system.yml` with tiers in place of its open line. Pure."""
     lines = [
         "units: # what the playbooks have started, by tier",
         *(f"  {line}" for line in tier_lines(tiers)),
         *managed_lines(managed),
     ]
-    start, end = match.span("line")
-    return content[:start] + line_end.join(line.encode() for line in lines) + content[end:]
-
-
-def replace_content(path: Path, content: bytes) -> None:
-    """Replace a file at once, and keep its owner and mode, and the links to it; raises OSError."""
-    path = path.resolve()
-    status = path.stat()
-    handle, name = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
-    try:
-        with os.fdopen(handle, "wb") as file:
-            os.fchown(handle, status.st_uid, status.st_gid)
-            os.fchmod(handle, stat.S_IMODE(status.st_mode))
-            file.write(content)
-        Path(name).replace(path)
-    finally:
-        Path(name).unlink(missing_ok=True)
+    return with_lines(content, OPEN_UNITS, lines)
 
 
 def differences(listed_units: Mapping[str, Sequence[str]], surveys: Mapping[str, Survey]) -> Iterator[str]:

@@ -18,21 +18,26 @@ FILLED = pika.BasicProperties(delivery_mode=2, type="filled")
 """Marks a message whose value is followed by a space and a filler."""
 
 
+def connect_to_broker(description: Data, host: str, port: int, timeout_s: float) -> Any:
+    """Return a connection of pika, logged in."""
+    login = pika.PlainCredentials(description["user"], description["password"])
+    timeouts = dict.fromkeys(("socket_timeout", "stack_timeout", "blocked_connection_timeout"), timeout_s)
+    tls = tls_of(description)
+    secure = tls and pika.SSLOptions(tls.context, tls.server_name or host)
+    return pika.BlockingConnection(
+        pika.ConnectionParameters(
+            host, port, description["virtual_host"], login, heartbeat=0, ssl_options=secure, **timeouts
+        )
+    )
+
+
 class Session:
     """One connection with one channel."""
 
     usable = False  # after an error, the server has closed the channel
 
     def __init__(self, description: Data, host: str, port: int, timeout_s: float) -> None:
-        login = pika.PlainCredentials(description["user"], description["password"])
-        timeouts = dict.fromkeys(("socket_timeout", "stack_timeout", "blocked_connection_timeout"), timeout_s)
-        tls = tls_of(description)
-        secure = tls and pika.SSLOptions(tls.context, tls.server_name or host)
-        self._connection = pika.BlockingConnection(
-            pika.ConnectionParameters(
-                host, port, description["virtual_host"], login, heartbeat=0, ssl_options=secure, **timeouts
-            )
-        )
+        self._connection = connect_to_broker(description, host, port, timeout_s)
         self._channel = self._connection.channel()
         self._channel.confirm_delivery()
         self._arguments, self._declared = description["queue_arguments"], set[str]()

@@ -33,27 +33,28 @@ class Session:
     usable = True
 
     def __init__(self, description: Data, host: str, port: int, timeout_s: float) -> None:
-        self._socket, self._reader = socket.create_connection((host, port), timeout_s), hiredis.Reader()
+        self.socket, self._reader = socket.create_connection((host, port), timeout_s), hiredis.Reader()
         self._value_size = description["value_size"]
         if tls := tls_of(description):
-            self._socket = tls.context.wrap_socket(self._socket, server_hostname=tls.server_name or host)
+            self.socket = tls.context.wrap_socket(self.socket, server_hostname=tls.server_name or host)
         if description["password"]:
-            self._ask(["AUTH", description["password"]])
+            self.ask(["AUTH", description["password"]])
 
     def perform(self, operation: Data, key: str, value: Any) -> Any:
         """Send one command."""
-        answer = decoded(self._ask(filled(operation["command"], arguments_of(key, value, self._value_size))))
+        answer = decoded(self.ask(filled(operation["command"], arguments_of(key, value, self._value_size))))
         if operation["refusals"] and as_text(answer) in operation["refusals"]:
             raise Refused(operation["refusals"][as_text(answer)])
         return answer
 
-    def _ask(self, command: list[Any]) -> Any:
+    def ask(self, command: list[Any]) -> Any:
+        """Send the words of a command, and return its answer; raises the server's error."""
         words = [as_text(word).encode() for word in command]
-        self._socket.sendall(
+        self.socket.sendall(
             b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(word), word) for word in words)
         )
         while (answer := self._reader.gets()) is False:
-            data = self._socket.recv(65536)
+            data = self.socket.recv(65536)
             if not data:
                 raise ConnectionError("connection-lost")
             self._reader.feed(data)
@@ -63,7 +64,7 @@ class Session:
 
     def close(self) -> None:
         """Close the connection."""
-        self._socket.close()
+        self.socket.close()
 
 
 class Client(Blocking):

@@ -17,6 +17,10 @@ from .client_tls import Tls, tls_of
 CONFLICTS = ("40001", "40P01", 1020, 1213)
 
 
+class NoTls(ConnectionError):
+    """A server of MySQL does not offer TLS."""
+
+
 def _postgresql(login: Data, tls: Tls | None, timeout_s: float) -> Any:
     import psycopg2
 
@@ -39,7 +43,8 @@ def _libpq_options(tls: Tls, host: str) -> Data:
     }
 
 
-def _mysql(login: Data, tls: Tls | None, timeout_s: float) -> Any:
+def connect_to_mysql(login: Data, tls: Tls | None, timeout_s: float) -> Any:
+    """Return a connection of PyMySQL; raises NoTls, or the library's errors."""
     import pymysql
 
     timeouts = dict.fromkeys(("connect_timeout", "read_timeout", "write_timeout"), timeout_s)
@@ -53,7 +58,7 @@ def _mysql(login: Data, tls: Tls | None, timeout_s: float) -> Any:
     connection.connect(plain)
     if not connection.server_capabilities & pymysql.constants.CLIENT.SSL:  # older libraries go on without
         connection.close()
-        raise ConnectionError("the server does not offer TLS")
+        raise NoTls("the server does not offer TLS")
     return connection
 
 
@@ -78,7 +83,8 @@ class Session:
             **{key: description[key] for key in ("user", "password", "database")},
         }
         mysql, level = description["server"] == "mysql", f"ISOLATION LEVEL {description['isolation']}"
-        self._connection = (_mysql if mysql else _postgresql)(login, tls_of(description), timeout_s)
+        connect = connect_to_mysql if mysql else _postgresql
+        self._connection = connect(login, tls_of(description), timeout_s)
         self._cursor, self._value_size = self._connection.cursor(), description["value_size"]
         # A pool such as PgBouncer drops the settings of a session, but MySQL's BEGIN takes no level.
         self._begin = "BEGIN" if mysql else f"BEGIN {level}"

@@ -18,7 +18,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.containers.node
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
-from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.units_key import UNTOUCHED
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.open_line import OPEN_UNITS
 from own_project import call, cluster
 from support import ROOT, STATE_DIR, kill_tree, left_on_machine, traces_on_machine, wait_until
 
@@ -43,7 +43,7 @@ TWIN = {
     ],
 }
 SYSTEM = f"""title: site
-{UNTOUCHED}
+{OPEN_UNITS}
 load: curl -fsS -m 1 http://web1:8080/page || curl -fsS -m 1 http://web2:8080/page
 """
 PLAYBOOK = """

@@ -21,14 +21,13 @@ from pathlib import Path
 import kiosk
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.module_utils.containers.node import Node
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
-from support import ROOT, STATE_DIR, Lab, left_on_machine, nothing_left_of, traces_on_machine, wait_until
+from stand_ins import original_hosts, packets_at
+from support import ROOT, STATE_DIR, left_on_machine, traces_on_machine, wait_until
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
 ORIGINAL = LabPaths(STATE_DIR, "moorig")
 SITE = "10.122.3."
-COUNTER = "table ip watch { chain input { type filter hook input priority -500; counter; }; }"
 FROM_THE_CONTROLLER = f"""
 import socket
 def test_the_controller_reaches_the_floating_address():
@@ -103,36 +102,6 @@ def assert_nothing_is_left(output):
     assert not (STATE_DIR / "molecule" / testbed_id).exists()
 
 
-def in_original(name, *command):
-    """Run a command in the network of a stand-in, without sending it a packet."""
-    own = Path("/proc/self/ns/net").readlink()
-    paths = (Path(f"/proc/{pid}/ns/net") for pid in sorted(Node(ORIGINAL, name).pids()))
-    namespace = next(path for path in paths if path.readlink() != own)
-    return subprocess.check_output(["nsenter", f"--net={namespace}", *command], text=True)
-
-
-def packets_at_original():
-    tables = (in_original(name, "nft", "list", "table", "ip", "watch") for name in ORIGINAL.node_names())
-    return sum(int(re.search(r"packets (\d+)", table)[1]) for table in tables)
-
-
-@contextlib.contextmanager
-def original_hosts(folder):
-    """Yield the number of packets that the stand-ins have seen, once they are silent."""
-    description = {"testbed_id": ORIGINAL.testbed_id, "node_count": 2, "subnet": f"{SITE}0/24"}
-    kiosk.write_files(folder, {"cluster.yml": {"plugin": "foundation.testbed.cluster", **description}})
-    with nothing_left_of(lab := Lab(folder / "cluster.yml", folder)):
-        created = lab.playbook("create_nodes")
-        assert created.status == 0, created.output
-        for number in (10, 21, 22, 31):
-            in_original("n1", "ip", "address", "add", f"{SITE}{number}/24", "dev", "host0")
-        for name in ORIGINAL.node_names():
-            in_original(name, "nft", COUNTER)
-        counts = []
-        wait_until(lambda: counts.append(packets_at_original()) or counts[-5:] == [counts[-1]] * 5, "silence")
-        yield counts[-1]
-
-
 @pytest.fixture
 def site(project, tmp_path):
     """Yield the example site. The original hosts must see no packet, and then those of a control."""
@@ -144,11 +113,11 @@ def site(project, tmp_path):
     config["driver"]["subnet"] = "10.122.4.0/24"
     config["verifier"]["options"] = {"junit-xml": "verify.xml"}
     kiosk.write_files(project.folder, {file: config, "tests/test_controller.py": FROM_THE_CONTROLLER})
-    with original_hosts(tmp_path) as packets_before:
+    with original_hosts(ORIGINAL, tmp_path, SITE, (10, 21, 22, 31)) as packets_before:
         yield project
-        assert packets_at_original() == packets_before
+        assert packets_at(ORIGINAL) == packets_before
         project.run("pytest", "tests/test_controller.py")
-        assert packets_at_original() > packets_before
+        assert packets_at(ORIGINAL) > packets_before
 
 
 @pytest.mark.safety

@@ -18,6 +18,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.checks.http_req
 from ansible_collections.foundation.testbed.plugins.module_utils.checks.url_load import UrlLoad
 from ansible_collections.foundation.testbed.plugins.module_utils.packets.addresses import announced_addresses
 from ansible_collections.foundation.testbed.plugins.module_utils.run_clock import RunClock
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.checking import _prepare_test_commands
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.programs import program_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.own_tests import OwnTests
@@ -52,7 +53,7 @@ def exchange(answer, closes=True, timeout_s=20, path="/", **keys):
 
     async def run():
         server, url = await serve(answer, received, closes)
-        error = await request_error(request_for({"url": url + path, **keys}), timeout_s)
+        error = await request_error(request_for({"url": url + path, **keys}), "id-0", timeout_s)
         server.close()
         return error
 
@@ -100,7 +101,7 @@ def test_a_silent_server_and_a_closed_port_are_told_apart():
     with socket.socket() as unused:
         unused.bind(("127.0.0.1", 0))
         request = request_for(f"http://127.0.0.1:{unused.getsockname()[1]}")
-        assert asyncio.run(request_error(request, 20)) == "Connection refused"
+        assert asyncio.run(request_error(request, "id-0", 20)) == "Connection refused"
 
 
 def test_a_name_and_an_address_give_the_same_result_even_for_a_large_body():
@@ -113,7 +114,7 @@ def test_a_name_and_an_address_give_the_same_result_even_for_a_large_body():
 
         async with await asyncio.start_server(handle, "127.0.0.1", 0) as server:
             request = request_for(f"http://{host}:{server.sockets[0].getsockname()[1]}")
-            return await request_error({**dict(request), "body": "x" * 2**23}, 20)
+            return await request_error({**dict(request), "body": "x" * 2**23}, "id-0", 20)
 
     assert [asyncio.run(run(host)) for host in ("127.0.0.1", "localhost")] == ["status 503"] * 2
 
@@ -205,3 +206,9 @@ def test_a_floating_address_is_declared_or_lies_beside_the_node_s_own():
 
 def test_an_address_on_the_loopback_is_not_announced():
     assert not any(address.is_loopback for address in announced_addresses())
+
+
+@pytest.mark.parametrize("url", ["http://app/", "redis://queue"])
+def test_a_url_beside_a_named_check_is_not_taken_for_test_commands(url):
+    run = MagicMock(plan=plan_for(application(load=url, always={"none": "true"})))
+    assert list(_prepare_test_commands(run, MagicMock())) == []

@@ -407,22 +407,16 @@ def test_no_value_of_a_vault_is_written_or_said():
 
 
 @pytest.mark.parametrize(
-    ("packages", "template", "expected"),
+    ("given", "expected"),
     [
-        ("[haproxy, keepalived]", "bind *:8404\nbind :80", "http://10.1.0.100/"),
-        ("[nginx]", "listen 80;\nlisten 443 ssl;", "https://10.1.0.5/"),
-        ("[apache2]", "", "http://10.1.0.5/"),
-        ("[haproxy, keepalived]", "bind *:5432", None),
-        ("[haproxy]", "bind *:5672\nlisten stats\n bind :8080\n stats enable", None),
-        ("[haproxy]", "bind :8080", "http://10.1.0.5:8080/"),
-        ("[redis]", "", None),
+        (None, None),
+        ("http://10.1.0.100/?a=1", {"url": "http://10.1.0.100/?a=1", "connections": "both"}),
+        ("redis://10.1.0.100", "redis://10.1.0.100"),
+        ("curl -f http://web/", "curl -f http://web/"),
     ],
 )
-def test_the_load_is_guessed_only_for_a_web_server(packages, template, expected):
-    proposal = proposed(
-        texts=role(tasks=f"- apt: {{name: {packages}}}", template=template), shared={"vip": "10.1.0.100"}
-    )
-    system = writing.system_text("site", None, proposal)
+def test_the_load_stays_open_unless_it_is_given_and_a_url_gets_both_kinds_of_connections(given, expected):
+    system = writing.system_text("site", given, proposed(texts=role(tasks="- apt: {name: nginx}")))
     assert yaml.safe_load(system).get("load") == expected
     assert "\nunits: {} # the first `testbed up` fills in what the playbooks have started\n" in system
 

@@ -10,9 +10,14 @@ import random
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin import units_key
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.open_line import (
+    OPEN_UNITS,
+    has_line,
+    replace_content,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.running import Survey, Unit
 
-LINE = units_key.UNTOUCHED.encode()
+LINE = OPEN_UNITS.encode()
 TIERS = {"lb": ["haproxy", "keepalived"], "db": ["postgresql@15-main"]}
 
 
@@ -25,7 +30,7 @@ def test_the_untouched_line_is_replaced_and_all_other_bytes_stay(end):
     assert filled.endswith(end + after)
     assert len(filled.split(end)) == len(filled.splitlines())
     assert yaml.safe_load(filled)["units"] == TIERS
-    assert not units_key.is_untouched(filled)
+    assert not has_line(filled, OPEN_UNITS)
 
 
 @pytest.mark.parametrize("content", [LINE, b"\xef\xbb\xbf" + LINE + b"\n", b"title: a\n" + LINE + b"  \n"])
@@ -36,7 +41,7 @@ def test_the_line_may_be_the_first_or_the_last(content):
 @pytest.mark.parametrize("line", [b"units: {}", b"units: []", b"# " + LINE, b"  " + LINE, LINE + b", but no"])
 def test_any_other_line_is_the_users_own(line):
     content = b"title: a\n" + line + b"\n"
-    assert not units_key.is_untouched(content)
+    assert not has_line(content, OPEN_UNITS)
     assert units_key.with_tiers(content, TIERS) == content
 
 
@@ -68,7 +73,7 @@ def test_the_file_keeps_its_owner_and_mode_and_a_link_to_it(tmp_path):
     owner = (1234, 4321) if os.geteuid() == 0 else (os.geteuid(), os.getegid())
     os.chown(file, *owner)
     (tmp_path / "system.yml").symlink_to(file)
-    units_key.replace_content(tmp_path / "system.yml", b"new")
+    replace_content(tmp_path / "system.yml", b"new")
     status = file.stat()
     assert (file.read_bytes(), status.st_mode & 0o777, (status.st_uid, status.st_gid)) == (
         b"new",

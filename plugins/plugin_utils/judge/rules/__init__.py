@@ -13,6 +13,7 @@ from types import ModuleType
 
 from . import (
     agent_reports,
+    answer_shapes,
     circumstances,
     comeback,
     command_load,
@@ -29,6 +30,7 @@ from . import (
     kernel_settings,
     load,
     log_errors,
+    lost_writes,
     named_checks,
     old_keys,
     outages,
@@ -59,6 +61,7 @@ RULES = (
     crashes,
     whole_again,
     history,
+    lost_writes,
     named_checks,
     users_tests,
     log_errors,
@@ -66,6 +69,7 @@ RULES = (
     recovery,
     old_keys,
     command_load,
+    answer_shapes,
     restarts,
     playbooks,
     outages,

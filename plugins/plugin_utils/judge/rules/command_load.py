@@ -53,7 +53,7 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
 
 
 def _what(plan: Plan) -> str:
-    return "request" if any(part.request for part in plan.load) else "command"
+    return "request" if any(part.is_url for part in plan.load) else "command"
 
 
 def command_problems(plan: Plan, records: RunRecords, faults: Sequence[JudgedFault]) -> Iterator[str]:
@@ -63,10 +63,11 @@ def command_problems(plan: Plan, records: RunRecords, faults: Sequence[JudgedFau
     for address in {holding.address for holding in holdings_of(plan, records.ledger, faults)}:
         sent_s += [at_s for report in reports for at_s in report.sent_elsewhere_s.get(address, ())]
     main = [each for each in records.operations if each.phase == "main"]
-    if main and not any(each.answered for each in main):
+    clients = {operation.client for operation in main if operation.answered}
+    if unanswered := [operation for operation in main if operation.client not in clients]:
         was_stopped = any(report.was_stopped for report in reports)
         hint = " Raise recovery_wait, or give the load `endless: true`." if was_stopped else ""
-        yield f"Of the runs of the load, none succeeded; the first: {printable(main[0].error)}.{hint}"
+        yield f"Of the runs of the load, none succeeded; the first: {printable(unanswered[0].error)}.{hint}"
     if not sent_s:
         yield f"Too little load: its {_what(plan)} sent nothing to {plan.scenario.system} over IPv4."
         return

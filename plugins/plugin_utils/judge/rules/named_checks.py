@@ -167,7 +167,7 @@ def is_stuck(own: Sequence[Seen], last: Seen, planned: PlannedCheck) -> bool:
 def check_notes(plan: Plan, checks: Sequence[NamedCheck], sightings: Sequence[Seen]) -> Iterator[Judgement]:
     """Yield what a pass leaves open."""
     judges_outages = any(criterion.name == "longest_outage" for criterion in plan.criteria)
-    judges_more = judges_outages or plan.checks.verify.paths
+    judges_more = judges_outages or plan.checks.verify.paths or plan.store_writers
     if plan.runs_commands and not judges_more and all(each.rule == SOMETIMES for each in checks):
         yield note(ONLY_CRASHES)
     answered = {each.name for each in sightings if each.phase == DURING and each.result != UNABLE}

@@ -22,7 +22,7 @@ from ...cluster.twin import Repository
 from ...inputs.validation import InputError
 from ...twin.survey.asking import roles_path
 from ...twin.survey.request import TwinRequest, inventory_paths, program_path, project_folder
-from ...twin.survey.writing import flow_list, scalar
+from ...twin.survey.writing import flow_list, load_line, scalar
 from ...twin.units_key import managed_lines
 from ...users_ansible.installation import find_ansible
 from ..location import CLUSTERS
@@ -151,9 +151,9 @@ def _system_text(name: str, hosts: Mapping[str, RunningHost], load: str | None) 
     tiers = [f"  {scalar(tier)}: {flow_list(units)}" for tier, units in survey.tiers_of(hosts).items()]
     tiers += managed_lines(list(survey.managed_of(hosts)))
     if load:
-        line = f"load: {scalar(load)}"
+        line = load_line(load)
     elif url := survey.guess_url(hosts):
-        line = f"load: {url} # FILL IN: a guess; any URL or command that uses the site will do"
+        line = f"{load_line(url)} # FILL IN: a guess; any URL or command that uses the site will do"
     else:
         line = "# FILL IN: a URL or a command that fails if the site does\n# load: http://ADDRESS/"
     return SYSTEM.format(name=scalar(name), tiers="\n".join(tiers) or "  {}", load=line)

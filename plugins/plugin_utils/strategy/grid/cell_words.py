@@ -7,7 +7,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ....module_utils.words import listed
-from ...records.judgement import NOT_RESTARTED, NOT_WHOLE, OUTAGE, SERVER_DOWN
+from ...plan.own_tests import tests_of
+from ...records.judgement import LOST_WRITES, NOT_RESTARTED, NOT_WHOLE, OUTAGE, SERVER_DOWN
 from ...records.outage import FaultCost, Outage
 from ..outcome import as_failure
 from ..plan_words import plan_words
@@ -27,7 +28,7 @@ def cell_text(episode: Episode, space: Space, alike: Sequence[Episode] = ()) -> 
     `alike` are the cell's judged episodes with the same verdict; none if the cell is undecided.
     """
     outcome = episode.outcome
-    kind = next(iter(outcome.failures), "")
+    kind = next((kind for kind in outcome.failures if kind != LOST_WRITES), "")
     if not alike:
         is_suspected = outcome.cost and was_too_long(episode, space)
         return f"{_seconds(outcome.cost)} ?" if outcome.cost and is_suspected else UNDECIDED
@@ -35,10 +36,14 @@ def cell_text(episode: Episode, space: Space, alike: Sequence[Episode] = ()) -> 
         return "broke before it"
     if kind and kind != OUTAGE:
         title = SHORT_TITLES.get(kind, as_failure(kind))
-        return title if len(title) <= MAX_TITLE else f"{title[: MAX_TITLE - 1]}…"
+        short_title = title if len(title) <= MAX_TITLE else f"{title[: MAX_TITLE - 1]}…"
+        return ", ".join([short_title, *_loss_words(alike)])
     cost = outcome.redeployed.cost if outcome.redeployed else outcome.cost
     costs = [] if outcome.redeployed else [run.outcome.cost for run in alike if run.outcome.cost]
-    parts = [_seconds(cost, costs) if cost else "held"]
+    parts = _loss_words(alike)
+    if cost:
+        parts.insert(0, _seconds(cost, costs) + _worst_share(cost, space))
+    parts = parts or ["held"]
     if outcome.redeployed and outcome.redeployed.changes:
         parts.append(f"{len(outcome.redeployed.changes)} changed")
     if outcome.takeover:
@@ -54,6 +59,23 @@ def cell_text(episode: Episode, space: Space, alike: Sequence[Episode] = ()) -> 
     elif not kind and was_too_long(episode, space):
         parts.append("not judged")
     return ", ".join(parts)
+
+
+def _loss_words(runs: Sequence[Episode]) -> list[str]:
+    """Return the largest loss of some runs, with the seconds that it spans; nothing if no write was lost."""
+    worst = max((run.outcome for run in runs), key=lambda outcome: outcome.lost)
+    if not worst.lost:
+        return []
+    span_s = sum(loss.length_s for loss in worst.losses)
+    return [f"{worst.lost} lost in {span_s:.1f} s" if worst.lost > 1 else "1 lost"]
+
+
+def _worst_share(cost: FaultCost, space: Space) -> str:
+    """Return the name of the load with the longest outage, if the system has several."""
+    outages = [outage for outage in (cost.during, cost.after) if outage]
+    worst = max(outages, key=lambda outage: outage.length_s, default=None)
+    name = worst.load.partition(",")[0] if worst else ""
+    return f" ({name})" if name in tests_of(space.system, space.cluster).loads else ""
 
 
 def hit_hosts(episode: Episode, space: Space) -> list[str]:
@@ -81,6 +103,8 @@ def cell_detail(episode: Episode, space: Space, repeat_words: str) -> str:
     if outcome.cost:
         sentences.append(f"Longest outage: {outcome.cost.words}.")
     sentences += [outcome.describe(kind).headline for kind in outcome.failures] or [outcome.reason]
+    if outcome.lost and LOST_WRITES not in outcome.failures:
+        sentences.append(f"Writes: {_loss_words([episode])[0]}, which longest_loss allows.")
     if outcome.began_in_outage:
         sentences.append("The site was already down when the fault came.")
     return " ".join(filter(None, [*sentences, repeat_words]))

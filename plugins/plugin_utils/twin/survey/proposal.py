@@ -15,7 +15,6 @@ from .addresses import aliases_of, login_target
 from .downloads import download_hosts
 from .hosts import Host, cut_down, one_of_each_kind
 from .layout import Layout, Surroundings, lay_out
-from .load import guess_load
 from .obstacles import Installation, few
 from .packages import assumed_packages, missing_packages
 from .plays import Play
@@ -52,7 +51,6 @@ class Proposal:
     aliases: Mapping[str, Sequence[str]]
     users: Sequence[str]
     downloads: Mapping[str, str]
-    load: str | None
     victim: str
     needs_kernel: bool
     warnings: Sequence[str]
@@ -69,7 +67,7 @@ def propose(survey: Survey, hosts_per_group: int | None = None) -> Proposal:
     own_names = {name.lower() for host in survey.hosts for name in (host.name, login_target(host))}
     own_names.update(str(address) for host in layout.interfaces.values() for address in host.values())
     downloads = download_hosts(kinds, {*own_names, *map(str, layout.floating)})
-    load, victim = guess_load(kinds, layout) or (None, next((one for one in hosts if one.tasks), hosts[0]))
+    victim = next((host for host in hosts if host.tasks), hosts[0])
     kernel = list(obstacles.kernel_tasks(kinds))
     warnings = [
         *obstacles.missing_parts(survey.plays, survey.installation),
@@ -89,7 +87,7 @@ def propose(survey: Survey, hosts_per_group: int | None = None) -> Proposal:
         warnings.append("No play matches a host of this inventory, so the playbooks will deploy nothing.")
     known_users = [user for user in users if user != UNKNOWN]
     return Proposal(
-        hosts, layout, aliases_of(hosts), known_users, downloads, load, victim.name, bool(kernel), warnings
+        hosts, layout, aliases_of(hosts), known_users, downloads, victim.name, bool(kernel), warnings
     )
 
 

@@ -11,6 +11,9 @@ from typing import Any
 import yaml
 
 from ....module_utils.words import printable
+from ...system.url_request import URL_ALONE
+from ..load_proposal import http_load
+from ..open_line import OPEN_LOAD, OPEN_UNITS
 from .hosts import Host
 from .proposal import Proposal
 
@@ -39,7 +42,7 @@ SYSTEM = """---
 # What your site runs, and what must be true of it.
 # All keys: docs/reference/system.md.
 title: {name}
-units: {{}} # the first `testbed up` fills in what the playbooks have started
+{units}
 {load}
 longest_outage: 5s # FILL IN: what one crash, cut or reboot may cost in a search
 # restarts: true # a crashed service must come back by itself
@@ -74,16 +77,18 @@ def cluster_text(name: str, testbed_id: str, how_to_run: Mapping[str, Any], prop
 
 
 def system_text(name: str, load: str | None, proposal: Proposal) -> str:
-    """Return `system.yml`, with the `load` that the user has given, or else a guess."""
+    """Return `system.yml`, with the `load` that the user has given, if any."""
     layout = proposal.layout
     address = next(iter(layout.floating or layout.interfaces[proposal.victim].values()))
-    if load:
-        line = yaml.safe_dump({"load": load}, width=10**6, allow_unicode=True).rstrip("\n")
-    elif proposal.load:
-        line = f"load: {proposal.load} # FILL IN: a guess; any URL or command that uses the site will do"
-    else:
-        line = f"# FILL IN: a URL or a command that fails if the site does\n# load: http://{address}/"
-    return SYSTEM.format(name=scalar(name), load=line, address=address)
+    line = load_line(load) if load else OPEN_LOAD
+    return SYSTEM.format(name=scalar(name), units=OPEN_UNITS, load=line, address=address)
+
+
+def load_line(load: str) -> str:
+    """Return a URL or a command as the key `load`."""
+    if URL_ALONE.fullmatch(load):
+        return f"load: {http_load(load.strip())}"
+    return yaml.safe_dump({"load": load}, width=10**6, allow_unicode=True).rstrip("\n")
 
 
 def scenario_text(name: str, proposal: Proposal) -> str:

@@ -1,0 +1,46 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a controller asks of the host whose load writes to a store: before the load, and after it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ..paths import run_dir
+from ..stores import places, reading_back
+from ..stores.connection import MissingDriver, Store
+from .lock import require_unlocked
+
+
+def create_place(check: bool, store: Store) -> dict[str, Any]:
+    """Create the table, key or queue of a run, and show that it takes a write."""
+    require_unlocked()
+    try:
+        error = places.create(store, "first")
+    except MissingDriver as missing:
+        return {"error": str(missing), "lacks_driver": True}
+    if not error:
+        places.remove_earlier(store)
+    return {"changed": True, "error": error}
+
+
+def read_back(check: bool, run: str, store: Store, generators: list[str], wait_s: float) -> dict[str, Any]:
+    """Return what a store has of the values that some generators of a run have written."""
+    require_unlocked()
+    try:
+        acknowledged = reading_back.acknowledged_values(run_dir(run), generators)
+    except (OSError, ValueError):
+        return {"error": "the history of its load cannot be read"}
+    return reading_back.read_back(store, acknowledged, wait_s)
+
+
+def remove_places(check: bool) -> dict[str, Any]:
+    """Remove all that this host's loads have created; `left` has the error for each place that stays."""
+    left: dict[str, str] = {}
+    errors: dict[str, str] = {}
+    for store in places.noted_places():
+        hosts = repr(store["hosts"])  # one wait for a store that is down is enough
+        errors[hosts] = errors.get(hosts) or places.remove(store)
+        if errors[hosts]:
+            left[store["place"]] = errors[hosts]
+    return {"changed": True, "left": left}

@@ -1,0 +1,67 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Create and remove the table, key or queue of a load. A host notes each such place until it is gone."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Optional
+
+from ..linux.files import read_json, write_json
+from ..paths import STORE_PLACES
+from .connection import MissingDriver, Store, connected, error_words
+
+CONNECT_S = 2.0
+WORK_S = 10.0
+
+
+def note(store: Store) -> None:
+    """Note a place before anything is sent to it, so that it is removed even if this process dies."""
+    STORE_PLACES.mkdir(mode=0o700, parents=True, exist_ok=True)
+    write_json(STORE_PLACES / f"{store['place']}.json", store)
+
+
+def create(store: Store, first_value: Optional[str] = None) -> str:
+    """Create a place, and write any value to it; returns the error, if any. Raises MissingDriver."""
+    try:
+        with connected(store, CONNECT_S, WORK_S) as connection:
+            note(store)
+            connection.create()
+            if first_value:
+                connection.write(first_value)
+    except MissingDriver:
+        raise
+    except Exception as error:
+        return error_words(error)
+    return ""
+
+
+def remove(store: Store) -> str:
+    """Remove a place that this host has noted; returns the error, if any."""
+    noted = STORE_PLACES / f"{store['place']}.json"
+    if not noted.exists():
+        return ""
+    try:
+        with connected(store, CONNECT_S, WORK_S) as connection:
+            connection.remove()
+    except Exception as error:
+        return error_words(error)
+    noted.unlink()
+    return ""
+
+
+def noted_places() -> Iterator[Store]:
+    """Yield the places that this host has created, and not removed."""
+    return filter(None, map(read_json, sorted(STORE_PLACES.glob("*.json"))))
+
+
+def remove_earlier(store: Store) -> None:
+    """Remove what earlier runs have left in the same store, until the first error."""
+    for earlier in noted_places():
+        is_in_store = all(earlier[key] == store[key] for key in ("kind", "hosts", "database"))
+        if (
+            is_in_store
+            and earlier["place"] != store["place"]
+            and remove({**store, "place": earlier["place"]})
+        ):
+            return

@@ -1,0 +1,179 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The load in `system.yml`: a command, an HTTP URL, or the URL of a database or a broker."""
+
+from __future__ import annotations
+
+from typing import Annotated, Any, ClassVar, Literal
+
+from pydantic import AfterValidator, BeforeValidator, Field, JsonValue, model_validator
+
+from ...module_utils.checks.executing import MOST_COMMANDS
+from ...module_utils.checks.http_request import ID_PLACEHOLDER
+from ...module_utils.mistake import Mistake
+from ...module_utils.stores.connection import DRIVER_PACKAGES, FOR_MYSQL_8
+from ..inputs.fields import Duration
+from ..inputs.forms import durations
+from ..inputs.validation import as_duration
+from .client_access import Password
+from .commands import Command, ScriptLine, long_form, short_for_command
+from .passwords import Secret, parse_secret
+from .store_url import StoreUrl, is_store_url, parse_store_url
+from .url_request import URL_ALONE, Headers, Method, checked_url, planned_request
+
+LONGEST_S = 300.0
+MAX_URL_RATE = 500
+MAX_URL_TIMEOUT_S = 120.0
+STORE_RATE = 10.0
+"""Half of these writes log in first, which costs a database far more than a page costs a web server."""
+A_COMMAND, AN_HTTP_URL, A_STORE = "a command", "a url", "the url of a database or a broker"
+KINDS_OF_KEYS = {
+    **dict.fromkeys(("users", "endless"), (A_COMMAND,)),
+    **dict.fromkeys(("rate", "timeout", "connections"), (AN_HTTP_URL, A_STORE)),
+    **dict.fromkeys(("method", "headers", "body", "status", "contains", "with_id"), (AN_HTTP_URL,)),
+    "password": (A_COMMAND, A_STORE),
+    "queue_arguments": (A_STORE,),
+}
+"""The kinds of load that each key is for."""
+
+
+def _bounded(seconds: float) -> float:
+    if not 0.1 <= seconds <= LONGEST_S:
+        raise Mistake(given=as_duration(seconds), allowed="from 100ms to 5m")
+    return seconds
+
+
+def _url(given: str) -> str:
+    if not is_store_url(given):
+        return checked_url(given)
+    parse_store_url(given)
+    return given.strip()
+
+
+def _secret(given: Any) -> Any:
+    parse_secret(given)
+    return given
+
+
+Time = Annotated[Duration, AfterValidator(_bounded), durations(0.1, LONGEST_S)]
+OwnPassword = Annotated[Password, AfterValidator(_secret)]
+
+
+class OwnLoad(Command):
+    """A command that each of some users runs again and again, or a URL that is requested at a rate."""
+
+    text_has_shell: ClassVar[bool] = True
+    alternatives: ClassVar[tuple[str, ...]] = ("url",)
+
+    command: ScriptLine | None = None
+    """A command that each user runs in a loop. It should exit with status 0 when it has worked."""
+    users: Annotated[int, Field(ge=1, le=MOST_COMMANDS)] = 1
+    """Only for a command: how many run it at once on each host."""
+    endless: bool = False
+    """Set it for a command that does not exit by itself. It gets SIGTERM soon after the load ends."""
+    url: Annotated[str, AfterValidator(_url)] | None = Field(default=None, repr=False)
+    """Instead of a command: an `http` or `https` URL with an IPv4 address or a name, or [that of a database
+    or a broker](loads.md#a-database-or-a-broker). It is used at a fixed rate.
+    """
+    password: OwnPassword = Field(default="", repr=False)
+    """Not for HTTP: [a password](loads.md#passwords), best as `"{{ NAME }}"`. A command gets it in
+    `$TESTBED_PASSWORD`.
+    """
+    rate: Annotated[float, Field(ge=1, le=MAX_URL_RATE)] = 50.0
+    """Only for a URL: the requests per second, of all senders together.
+    Default: `50`; `10` for a database or a broker
+    """
+    timeout: Annotated[Time, Field(le=MAX_URL_TIMEOUT_S), durations(0.1, MAX_URL_TIMEOUT_S)] | None = None
+    """Only for a URL: the time limit for an answer.
+    Default: `2s`, or twice `outage.slow` if that is longer; `30s` on a kept connection
+    """
+    connections: Literal["new", "kept", "both"] | None = None
+    """Only for a URL: whether requests open a connection, or use [a kept one](loads.md#kept-connections).
+    Default: `new`; `both` for a database or a broker
+    """
+    method: Method = "GET"
+    """Only for HTTP: the method of the request."""
+    headers: Headers = Field(default={})
+    """Only for HTTP: the headers, which `plan.json` stores. `Host` also names the server for TLS."""
+    body: Annotated[str, Field(max_length=2**16)] = ""
+    """Only for HTTP: the body, which `plan.json` stores."""
+    status: list[Annotated[int, Field(ge=200, le=599)]] = Field(default=[])
+    """Only for HTTP: the statuses that are a success.
+    Default: any of 2xx
+    """
+    contains: Annotated[str, Field(max_length=1000)] = ""
+    """Only for HTTP: a text that the body of each answer must have."""
+    with_id: bool = False
+    """Only for HTTP: replaces `$TESTBED_ID` in the URL's path and query, the headers and the body."""
+    queue_arguments: dict[str, JsonValue] = Field(default={"x-queue-type": "quorum"})
+    """Only for AMQP: the arguments with which the load declares its queue."""
+
+    @model_validator(mode="after")
+    def _has_keys_of_its_kind(self) -> OwnLoad:
+        store = self.store
+        own = A_COMMAND
+        if self.url:
+            own = A_STORE if store else AN_HTTP_URL
+        for key, kinds in KINDS_OF_KEYS.items():
+            if key in self.model_fields_set and own not in kinds:
+                raise Mistake(key, given=f"with {own}", allowed=f"with {kinds[0]}")
+        if store and store.password != Secret() and self.password:
+            raise Mistake("password", given="also in the url", allowed="in one of them")
+        if store and store.kind != "amqp" and "queue_arguments" in self.model_fields_set:
+            raise Mistake("queue_arguments", given=f"with a url of {store.kind}", allowed="with one of amqp")
+        if store and store.kind == "amqp" and self.password and not store.user:
+            raise Mistake("password", given="without a user", allowed="with amqp://USER@HOST")
+        if self.with_id and ID_PLACEHOLDER not in f"{self.url} {self.body} {list(self.headers.values())}":
+            raise Mistake("with_id", given="true", allowed=f"with {ID_PLACEHOLDER} in url, headers or body")
+        if self.contains and self.method == "HEAD":
+            raise Mistake("contains", given="with HEAD, which gets no body", allowed="with another method")
+        return self
+
+    @property
+    def store(self) -> StoreUrl | None:
+        """The database or broker that the load writes to, if any."""
+        return parse_store_url(self.url) if self.url and is_store_url(self.url) else None
+
+    @property
+    def request(self) -> dict[str, Any] | None:
+        """The `request` of a plan; None for a command or a store."""
+        if self.url is None or self.store:
+            return None
+        request = planned_request(self.url, self.method, self.headers, self.body, self.status)
+        return request | self.model_dump(include={"contains", "with_id"}, exclude_defaults=True)
+
+    @property
+    def secret(self) -> Secret:
+        """The password, from its own key or from the URL."""
+        store = self.store
+        return store.password if store and not self.password else parse_secret(self.password)
+
+    @property
+    def usual_rate(self) -> float:
+        """The requests per second, unless a scenario has another rate."""
+        return STORE_RATE if self.store and "rate" not in self.model_fields_set else self.rate
+
+    @property
+    def halves(self) -> list[bool]:
+        """For each share of the requests, whether it keeps its connections."""
+        connections = self.connections or ("both" if self.store else "new")
+        return {"new": [False], "kept": [True], "both": [False, True]}[connections]
+
+    @property
+    def packages(self) -> list[str]:
+        """The Debian packages of its driver."""
+        store = self.store
+        if store is None:
+            return []
+        return [DRIVER_PACKAGES[store.kind], *([FOR_MYSQL_8] if store.kind == "mysql" else [])]
+
+
+@short_for_command
+def load_in_long_form(given: Any) -> Any:
+    """Return a URL, a text or a list as the mapping that it is short for."""
+    if isinstance(given, str) and (URL_ALONE.fullmatch(given) or is_store_url(given)):
+        return {"url": given}
+    return long_form(given)
+
+
+AnyLoad = Annotated[OwnLoad, BeforeValidator(load_in_long_form)]

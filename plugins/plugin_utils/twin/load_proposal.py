@@ -1,0 +1,176 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Choose a load for a twin from the answers of its ports and from the map. Pure; hosts are not trusted."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Annotated, Any, Literal, NamedTuple
+
+from pydantic import BaseModel, Field
+
+from ...module_utils.agent.site_survey import FIRST_EPHEMERAL_PORT
+from ..records.site_map import SiteMap
+from ..site_map.reach import busy_ends
+from ..system.store_url import MAX_HOSTS
+
+MAX_ENTRANCES = 40
+MAX_ALTERNATIVES = 3
+USUAL_PORTS = {"http": 80, "https": 443}
+WITHOUT_LOGIN = {"postgresql": "/DATABASE", "mysql": "/DATABASE", "amqp": "", "redis": ""}
+"""For each store, the rest of a URL that the user must fill in."""
+HostName = Annotated[str, Field(pattern=r"^[a-z0-9.-]{0,253}$")]
+
+
+class Entrance(NamedTuple):
+    """A port at a floating address, or on the `addresses` of the hosts of one tier that listen there."""
+
+    addresses: tuple[str, ...]
+    port: int
+    is_floating: bool
+
+
+class Page(BaseModel):
+    """The start page that a web server has for a name, or without any."""
+
+    name: HostName
+    path: Annotated[str, Field(pattern=r"^/[A-Za-z0-9_./?=&%~+-]{0,300}$")]
+    checksum: int
+
+
+class Probe(BaseModel):
+    """What an entrance has answered."""
+
+    protocol: Literal["http", "postgresql", "mysql", "redis", "amqp"]
+    tls: bool
+    pages: Annotated[list[Page], Field(max_length=20)] = []
+    master: Annotated[str, Field(pattern=r"^[A-Za-z0-9_.-]{0,100}$")] = ""
+    needs_login: bool = False
+
+
+@dataclass(frozen=True)
+class Candidate:
+    """A load that the site seems to take. `name` is the `Host` of a request, if it needs one."""
+
+    entrance: Entrance
+    probe: Probe
+    name: str = ""
+    path: str = ""
+
+    @property
+    def is_http(self) -> bool:
+        """Whether it is a request to a web server."""
+        return self.probe.protocol == "http"
+
+    def url(self, login: str = "") -> str:
+        """Return its URL. A client of a store gets all hosts, and fails over among them."""
+        probe = self.probe
+        addresses, port, _is_floating = self.entrance
+        has_secure_scheme = probe.tls and probe.protocol in ("http", "redis", "amqp")
+        scheme = f"{probe.protocol}s" if has_secure_scheme else probe.protocol
+        if self.is_http:
+            return f"{scheme}://{addresses[0]}{'' if port == USUAL_PORTS[scheme] else f':{port}'}{self.path}"
+        hosts = ",".join(f"{address}:{port}" for address in addresses[:MAX_HOSTS])
+        if probe.master:
+            return f"{scheme}+sentinel://{login}{hosts}/{probe.master}"
+        needs_primary = probe.protocol == "postgresql" and len(addresses) > 1
+        query = "?target_session_attrs=read-write" if needs_primary else ""
+        return f"{scheme}://{login}{hosts}{WITHOUT_LOGIN[probe.protocol]}{query}"
+
+
+class Rank(NamedTuple):
+    """How much of a site a load tests; the highest rank is proposed."""
+
+    tiers: int
+    survives_one_host: bool
+    units: int
+    writes: bool
+    has_name: bool
+    has_tls: bool
+    minus_port: int
+
+
+def entrances(
+    site_map: SiteMap, tiers: Mapping[str, Sequence[str]], addresses: Mapping[str, str]
+) -> list[Entrance]:
+    """Return the ports of the hosts that have a floating address, and then those of each tier's hosts."""
+    ports: dict[str, set[int]] = {}
+    for listener in site_map.listeners:
+        is_tcp = listener.port.isascii() and listener.port.isdigit()
+        if is_tcp and int(listener.port) < FIRST_EPHEMERAL_PORT and not listener.is_local:
+            ports.setdefault(listener.end.host, set()).add(int(listener.port))
+    found = []
+    for address, holders in site_map.holders.items():
+        found += [Entrance((address,), port, True) for port in sorted(ports.get(holders[0], ()))]
+    for hosts in tiers.values():
+        for port in sorted({port for host in hosts for port in ports.get(host, ())}):
+            listening = tuple(addresses[host] for host in hosts if port in ports.get(host, ()))
+            found.append(Entrance(listening, port, False))
+    return list(dict.fromkeys(found))[:MAX_ENTRANCES]
+
+
+def candidates(probes: Mapping[Entrance, Probe], holder_addresses: Sequence[str]) -> Iterator[Candidate]:
+    """Yield the loads that the probes suggest, without a way around a floating address that works."""
+    floating_ports = {entrance.port for entrance in probes if entrance.is_floating}
+    for entrance, probe in probes.items():
+        is_behind_floating = not entrance.is_floating and set(entrance.addresses) & set(holder_addresses)
+        if is_behind_floating and entrance.port in floating_ports:
+            continue
+        if probe.protocol != "http":
+            yield Candidate(entrance, probe)
+            continue
+        first_with_content = {page.checksum: page for page in reversed(probe.pages)}
+        for page in probe.pages:
+            if first_with_content[page.checksum] is page:
+                yield Candidate(entrance, probe, page.name, page.path)
+
+
+def rank_of(candidate: Candidate, loaded: SiteMap | None, tier_of: Mapping[str, str]) -> Rank:
+    """Rank a load by the map under it. A page that needs its name is the site, and no default page."""
+    ends = {end for end in busy_ends(loaded) if end.host in tier_of} if loaded else set()
+    entrance = candidate.entrance
+    probe = candidate.probe
+    client_fails_over = bool(probe.master) or (
+        probe.protocol not in ("http", "redis") and len(entrance.addresses) > 1
+    )
+    return Rank(
+        tiers=max(len({tier_of[end.host] for end in ends}), 1),
+        survives_one_host=entrance.is_floating or client_fails_over,
+        units=len({(tier_of[end.host], end.unit) for end in ends if end.unit}),
+        writes=not candidate.is_http,
+        has_name=bool(candidate.name),
+        has_tls=probe.tls,
+        minus_port=-entrance.port,
+    )
+
+
+def load_lines(ranked: Sequence[Candidate]) -> list[str]:
+    """Return the best load for `system.yml`, and others as comments. So is one that lacks a login."""
+    best, *others = ranked
+    if best.probe.needs_login:
+        lines = ["# FILL IN the login, and remove the # before `load`:", f"# load: {_written(best)}"]
+    else:
+        lines = [f"load: {_written(best)} # it reaches most of the site"]
+    return lines + [f"#   or: {_written(other)}" for other in others[:MAX_ALTERNATIVES]]
+
+
+def http_load(url: str, name: str = "") -> str:
+    """Return an HTTP load as the testbed writes it, on one line."""
+    header = f", headers: {{Host: {json.dumps(name)}}}" if name else ""
+    return f"{{url: {json.dumps(url, ensure_ascii=False)}{header}, connections: both}}"
+
+
+def _written(candidate: Candidate) -> str:
+    if candidate.is_http:
+        return http_load(candidate.url(), candidate.name)
+    user = "" if candidate.probe.protocol == "redis" else "USER"
+    return candidate.url(f"{user}:{{{{ PASSWORD_VARIABLE }}}}@" if candidate.probe.needs_login else "")
+
+
+def as_load(candidate: Candidate) -> dict[str, Any]:
+    """Return the keys of a load that shows a candidate's way through the site, if need be without a login."""
+    if candidate.is_http:
+        return {"url": candidate.url(), "headers": {"Host": candidate.name} if candidate.name else {}}
+    return {"url": candidate.url("testbed@" if candidate.probe.protocol in ("postgresql", "mysql") else "")}

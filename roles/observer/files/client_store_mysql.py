@@ -1,0 +1,66 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""MySQL or MariaDB as the load."""
+
+from __future__ import annotations
+
+import pymysql
+from pymysql.constants import ER
+
+from ....plugins.module_utils.stores.connection import Store, StoreConnection, password_of, tls_settings
+from .client_sql import NoTls, connect_to_mysql
+from .client_tls import tls_of
+
+
+class Connection(StoreConnection):
+    """Each value is a row of one table."""
+
+    def __init__(self, store: Store, host: str, port: int, timeout_s: float):
+        super().__init__(store, host, port, timeout_s)
+        login = {
+            "host": host,
+            "port": port,
+            "user": store["user"],
+            "password": password_of(store).encode(),
+            "database": store["database"],
+            "autocommit": True,
+            **store["options"],
+        }
+        only_prefers_tls = store["tls_mode"] == "prefer"
+        first_choice = {**store, "tls_mode": "require"} if only_prefers_tls else store
+        try:
+            self._connection = connect_to_mysql(login, tls_of(tls_settings(first_choice, host)), timeout_s)
+        except NoTls:
+            if not only_prefers_tls:
+                raise
+            self._connection = connect_to_mysql(login, None, timeout_s)
+        # The library has one timeout for the login and for all later answers.
+        self._connection._read_timeout = None
+        self._cursor = self._connection.cursor()
+        self.watch(self._connection._sock.fileno())
+
+    def log_out(self) -> None:
+        """Close the driver's connection."""
+        self._connection.close()
+
+    def create(self) -> None:
+        """Create the table."""
+        self._cursor.execute(f"CREATE TABLE IF NOT EXISTS {self.place} (id varchar(40) PRIMARY KEY)")
+
+    def write(self, value: str) -> None:
+        """Insert a row. If a failover has lost the table, this write fails, and the next one finds it."""
+        try:
+            self._cursor.execute(f"INSERT INTO {self.place} VALUES (%s)", [value])
+        except pymysql.err.ProgrammingError as error:
+            if error.args[0] == ER.NO_SUCH_TABLE:
+                self.create()
+            raise
+
+    def read(self) -> list[str]:
+        """Return all rows. A proxy that splits reads from writes sends a locking read to the writer."""
+        self._cursor.execute(f"SELECT id FROM {self.place} FOR UPDATE")
+        return [value for (value,) in self._cursor.fetchall()]
+
+    def remove(self) -> None:
+        """Drop the table."""
+        self._cursor.execute(f"DROP TABLE IF EXISTS {self.place}")

@@ -1,0 +1,171 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""On real servers, a load finds one lost write of each kind of store, and sessions that hang.
+
+A lab stands in for the original hosts, which must see no packet of it.
+"""
+
+from __future__ import annotations
+
+import gzip
+import json
+import subprocess
+
+import pytest
+import yaml
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Results
+from ansible_collections.foundation.testbed.tests.support.store_site import (
+    FRONT,
+    PASSWORD,
+    SITE,
+    STORE,
+    write_site,
+)
+from own_project import call, cluster
+from stand_ins import original_hosts, packets_at
+from support import STATE_DIR
+
+pytestmark = [pytest.mark.lab, pytest.mark.slow, pytest.mark.timeout(1500)]
+ORIGINAL = LabPaths(STATE_DIR, "storeorig")
+LOGIN = "app:{{ store_password }}"
+STORES = {
+    "postgresql": f"postgresql://{LOGIN}@{STORE}:1,{STORE}/app?sslmode=require",
+    "mysql": f"mysql://{LOGIN}@{STORE}:1,{STORE}/app?ssl-mode=REQUIRED",
+    "redis": f"rediss://:{PASSWORD}@{STORE}:6380/2",
+    "amqp": f"amqps://{LOGIN}@{STORE}:1,{STORE}",
+}
+REDIS = 'redis-cli --no-auth-warning -n 2 -a "$(sed -n "s/^requirepass //p" /etc/redis/redis.conf)"'
+PSQL = "runuser -u postgres -- psql -At app -c"
+LISTS = {
+    "postgresql": f"{PSQL} \"SELECT tablename FROM pg_tables WHERE schemaname = 'public'\"",
+    "mysql": "mariadb -N app -e 'SHOW TABLES'",
+    "redis": f"{REDIS} KEYS '*'",
+    "amqp": "rabbitmqctl list_queues name --silent",
+}
+DELETE = "DELETE FROM $place WHERE id = (SELECT min(id) FROM (SELECT id FROM $place) AS own)"
+CHANNEL = "import pika; channel = pika.BlockingConnection().channel()"
+TAKES_ONE = {
+    "postgresql": f'{PSQL} "{DELETE}"',
+    "mysql": f'mariadb app -e "{DELETE}"',
+    "redis": f"{REDIS} SREM $place $({REDIS} SMEMBERS $place | grep -m1 -- -)",
+    # The first message is the one that has shown the queue to work.
+    "amqp": f"python3 -c \"{CHANNEL}; [channel.basic_get('$place', True) for _ in range(2)]\"",
+}
+SHOP = f"http://{FRONT}:8080/"
+PAUSE = {"type": "process", "action": "pause", "unit": "app1", "nodes": ["store1"], "at": "2s", "for": "9s"}
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory):
+    """Yield the twin, with the `system.yml` that `new` and the first `up` have written as `proposed.txt`."""
+    folder = write_site(tmp_path_factory.mktemp("site"))
+    call(folder, "new", "site", "--inventory", "hosts", "--playbook", "site.yml")
+    with original_hosts(ORIGINAL, tmp_path_factory.mktemp("original"), SITE, ()) as packets_before:
+        with cluster(folder, "site"):
+            (folder / "scenarios/proposed.txt").write_text((folder / "roles/site/system.yml").read_text())
+            yield folder
+        assert packets_at(ORIGINAL) == packets_before
+        subprocess.run(["ping", "-c1", STORE], capture_output=True, check=True)
+        assert packets_at(ORIGINAL) > packets_before
+
+
+def proposed(site):
+    return yaml.safe_load((site / "scenarios/proposed.txt").read_text())
+
+
+def run(site, keys, *conditions, status=0, duration="6s", **more):
+    """Run a scenario with some keys in `system.yml`, and return its results; None if it was refused."""
+    system = {"title": "site", "units": proposed(site)["units"], **keys}
+    (site / "roles/site/system.yml").write_text(yaml.safe_dump(system))
+    scenario = {"name": "own", "system": "site", "duration": duration, "conditions": conditions, **more}
+    (site / "scenarios/own.yml").write_text(json.dumps(scenario))
+    output = call(site, "run", "own", status=status)
+    assert PASSWORD not in output
+    return Results.read(site / "runs/latest") if status in (0, 10) else None
+
+
+def failed_rules(results):
+    return [judgement.rule for judgement in results.judgements if judgement.verdict == "fail"]
+
+
+def action(name):
+    return {"type": "action", "name": name, "nodes": ["store1"], "at": "3s", "for": "1s"}
+
+
+def test_the_first_up_proposes_the_named_site_and_not_the_default_page(site):
+    load = proposed(site)["load"]
+    assert load == {"url": f"http://{FRONT}/", "headers": {"Host": "shop.example.com"}, "connections": "both"}
+    assert run(site, {"load": load}).load.ok > 250
+
+
+def test_four_stores_lose_nothing_keep_nothing_and_no_record_has_their_password(site):
+    loads = {kind: {"url": url, "rate": 6} for kind, url in STORES.items()}
+    results = run(site, {"loads": loads})
+    assert results.losses == []
+    reads = json.loads((site / "runs/latest/read_back.json").read_text())
+    assert [len(read["found"]) for read in reads] == [2] * 4
+    assert "testbed_" not in call(site, "ssh", "store1", "; ".join(LISTS.values()))
+    for path in filter(lambda path: path.is_file(), (site / "runs/latest/").rglob("*")):
+        content = gzip.decompress(path.read_bytes()) if path.suffix == ".gz" else path.read_bytes()
+        assert PASSWORD.encode() not in content, path
+    assert PASSWORD not in call(site, "ssh", "front1", "grep -rs . /var/lib/foundation-testbed/private; true")
+
+
+@pytest.mark.parametrize("kind", STORES)
+def test_one_write_that_is_taken_away_is_found(site, kind):
+    steal = {"shell": f"set -e; place=$({LISTS[kind]}); {TAKES_ONE[kind]}", "takes": "20s"}
+    keys = {"load": {"url": STORES[kind], "rate": 6}, "actions": {"steal": steal}}
+    results = run(site, keys, {**action("steal"), "for": "10s"}, status=10, duration="14s")
+    assert failed_rules(results) == ["lost_writes"]
+    assert [loss.count for loss in results.losses] == [1]
+
+
+def test_a_wrong_password_or_variable_refuses_the_run_before_any_fault(site):
+    run(site, {"load": f"postgresql://app:wrong-one@{STORE}/app"}, PAUSE, status=13, duration="12s")
+    run(site, {"load": f"postgresql://app:{{{{ no_such }}}}@{STORE}/app"}, PAUSE, status=12, duration="12s")
+
+
+def test_a_command_and_a_check_get_a_password_from_the_vault(site):
+    password = "{{ store_password }}"
+    ping = 'test "$(REDISCLI_AUTH=$TESTBED_PASSWORD redis-cli -h $TESTBED_ADDRESS ping)" = PONG'
+    query = {"sql": "SELECT 1 WHERE false", "in": "store1", "user": "app", "password": password}
+    load = {"shell": f"{ping} && curl -fs {SHOP}", "in": "store1", "password": password}
+    assert run(site, {"load": load, "always": {"no row": query}}).load.ok > 5
+
+
+def test_a_balancer_that_leaves_old_sessions_open_fails_only_kept_connections_and_its_fix_passes(site):
+    keys = {"load": {"url": SHOP, "connections": "both", "rate": 20}}
+    promise = {"duration": "14s", "success_criteria": {"longest_outage": "5s"}}
+    assert run(site, keys, PAUSE, **promise).verdict == "pass"
+    edit = "sed -i '{}' /etc/haproxy/haproxy.cfg && systemctl restart haproxy"
+    call(site, "ssh", "front1", edit.format("s/ on-marked-down/ #on-marked-down/"))
+    try:
+        results = run(site, keys, PAUSE, status=10, **promise)
+    finally:
+        call(site, "ssh", "front1", edit.format("s/#on-marked-down/on-marked-down/"))
+    assert failed_rules(results) == ["outages"]
+    assert [outage.load for outage in results.outages if outage.length_s > 5] == ["kept connections"]
+
+
+def test_an_error_page_with_status_200_gets_a_warning_and_fails_a_load_that_demands_a_text(site):
+    actions = {"sorry": {"command": "touch /run/sorry", "undo": "rm /run/sorry"}}
+    fault = {**action("sorry"), "for": "2s"}
+    silent = run(site, {"load": SHOP, "actions": actions}, fault, duration="8s")
+    assert silent.outages == []
+    assert "answer_shapes" in [judgement.rule for judgement in silent.judgements]
+    demanding = run(
+        site, {"load": {"url": SHOP, "contains": "Welcome"}, "actions": actions}, fault, duration="8s"
+    )
+    assert [outage.length_s for outage in demanding.outages] == [pytest.approx(2, abs=1)]
+
+
+def test_acknowledged_finds_an_order_over_http_that_was_lost_beside_a_page(site):
+    order = {"url": SHOP, "method": "POST", "body": "$TESTBED_ID", "with_id": True, "rate": 10}
+    keys = {
+        "loads": {"page": SHOP, "order": order},
+        "acknowledged": {"command": f"curl -fs {SHOP}orders", "within": "2s"},
+        "actions": {"steal": {"shell": "sed -i '$d' /run/orders"}},
+    }
+    assert run(site, keys).verdict == "pass"
+    assert failed_rules(run(site, keys, action("steal"), status=10)) == ["named_checks"]

@@ -1,0 +1,102 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A pool of HTTP connections against real servers on the loopback, a demanded text, and ids in a request."""
+
+from __future__ import annotations
+
+import asyncio
+
+from ansible_collections.foundation.testbed.plugins.module_utils.checks.channels import Pool
+from ansible_collections.foundation.testbed.plugins.module_utils.checks.http_answer import HttpAnswer
+from ansible_collections.foundation.testbed.plugins.module_utils.checks.http_request import (
+    HttpChannel,
+    message_of,
+    with_id,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.own_tests import OwnTests
+from hypothesis import given
+from hypothesis import strategies as st
+
+OK = b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\nTrailer: 1\r\n\r\n"
+LAST = b"HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 2\r\n\r\nok"
+BROKEN = b"HTTP/1.1 500 Error\r\nContent-Length: 0\r\n\r\n"
+THEN_CLOSES = b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"
+HANGS = b""
+
+
+def request_for(**load):
+    return OwnTests.model_validate({"load": load}).load.request
+
+
+def use_pool(answers, requests, timeout_s=20.0, side_by_side=False, **keys):
+    """Return the errors of some requests over a pool of one, and the connection that each answer went to."""
+    remaining = list(answers)
+    connections = []
+    used = []
+
+    async def handle(reader, writer):
+        connections.append(writer)
+        while await reader.read(4096):
+            used.append(connections.index(writer))
+            answer = remaining.pop(0)
+            writer.write(answer)
+            if answer == THEN_CLOSES:
+                break
+        writer.close()
+
+    async def run():
+        server = await asyncio.start_server(handle, "127.0.0.1", 0)
+        request = request_for(url=f"http://127.0.0.1:{server.sockets[0].getsockname()[1]}/", **keys)
+        channels = []
+        pool = Pool(lambda: channels.append(HttpChannel(request, None, 20)) or channels[-1], 1, 0.05)
+        results = []
+        for number in range(requests):
+            results.append(asyncio.get_running_loop().create_future())
+            pool.send("id", timeout_s, results[-1].set_result)
+            if not side_by_side:
+                await results[-1]
+                while answers[number] == THEN_CLOSES and not channels[-1].was_closed_by_server:
+                    await asyncio.sleep(0.01)
+        errors = await asyncio.gather(*results)
+        pool.close()
+        server.close()
+        return errors
+
+    return asyncio.run(asyncio.wait_for(run(), 60)), used
+
+
+def test_requests_share_a_connection_until_an_error():
+    assert use_pool([OK, OK, BROKEN, OK], 4) == (["", "", "status 500", ""], [0, 0, 0, 1])
+
+
+def test_a_connection_that_the_server_ends_or_closes_while_idle_fails_no_request():
+    assert use_pool([LAST, THEN_CLOSES, OK], 3) == (["", "", ""], [0, 1, 2])
+
+
+def test_a_session_that_hangs_uses_up_the_pool_and_the_next_request_is_not_sent():
+    errors, used = use_pool([HANGS], 2, timeout_s=1, side_by_side=True)
+    assert errors == ["no answer within 1 s", "all 1 kept connections were waiting for an answer"]
+    assert len(used) <= 1
+
+
+def test_an_answer_without_the_demanded_text_fails():
+    assert use_pool([OK], 1, contains="ok")[0] == [""]
+    assert use_pool([OK], 1, contains="cart")[0] == ["the answer lacks the text of `contains`"]
+
+
+@given(
+    st.lists(st.text("ab", min_size=1, max_size=4)), st.text("ab", min_size=1, max_size=5), st.integers(1, 9)
+)
+def test_a_text_is_found_however_the_body_is_cut_into_chunks_and_packets(chunks, wanted, step):
+    body = "".join(f"{len(chunk)}\r\n{chunk}\r\n" for chunk in chunks)
+    data = f"HTTP/1.1 200 OK\r\nX: {wanted}\r\nTransfer-Encoding: chunked\r\n\r\n{body}0\r\n\r\n".encode()
+    answer = HttpAnswer("GET", wanted.encode())
+    assert [answer.feed(data[start : start + step]) for start in range(0, len(data), step)][-1]
+    assert (answer.has_wanted_text, answer.size) == (wanted in "".join(chunks), len("".join(chunks)))
+
+
+def test_an_id_is_put_into_a_request_only_if_that_is_asked_for():
+    keys = {"url": "http://app/$TESTBED_ID", "body": "$TESTBED_ID", "headers": {"Key": "$TESTBED_ID"}}
+    assert message_of(with_id(request_for(**keys), "ab-1")).count(b"$TESTBED_ID") == 3
+    message = message_of(with_id(request_for(**keys, with_id=True), "ab-1"))
+    assert message.count(b"ab-1") == 3 and b"Content-Length: 4\r\n" in message

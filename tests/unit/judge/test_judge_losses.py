@@ -1,0 +1,131 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Lost writes, the outages of each share of a load, and answers that change their shape."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.stores.reading_back import as_ranges
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.evidence import RunEvidence
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.losses import (
+    acknowledged_before,
+    find_losses,
+    is_allowed,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import answer_shapes, lost_writes
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_back import Loss, ReadBack
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
+from ansible_collections.foundation.testbed.tests.support.applications import application, plan_for
+from hypothesis import given
+from hypothesis import strategies as st
+
+pytestmark = pytest.mark.usefixtures("project")
+GENERATORS = ["observer1-0", "observer1-1"]
+
+
+def write(number, at_s, outcome="ok", client="command", generator="observer1-0"):
+    at_ns = round(at_s * 1e9)
+    value = f"0123abcd-{number}"
+    return Operation(
+        generator,
+        number,
+        number,
+        client,
+        "run",
+        "run",
+        value,
+        at_ns,
+        at_ns,
+        at_ns,
+        None,
+        outcome,
+        None,
+        "main",
+    )
+
+
+def read_of(writes, at_s=100.0, **keys):
+    found = as_ranges(one.value for one in writes)
+    return ReadBack(place="testbed_1", generators=GENERATORS, at_s=at_s, found=found, **keys)
+
+
+def judged(rule, plan, **records):
+    return list(rule.judge(RunEvidence(plan, RunRecords(plan, **records))))
+
+
+@given(st.lists(st.tuples(st.sampled_from(["ok", "info"]), st.booleans(), st.integers(0, 120)), max_size=30))
+def test_exactly_the_writes_that_were_acknowledged_before_the_read_and_are_missing_are_lost(rows):
+    writes = [write(number, at_s, outcome) for number, (outcome, _is_there, at_s) in enumerate(rows)]
+    read = read_of(one for one, (_outcome, is_there, _at_s) in zip(writes, rows, strict=True) if is_there)
+    losses = find_losses(read, acknowledged_before(read, writes), "")
+    lost_s = [at_s for outcome, is_there, at_s in rows if outcome == "ok" and not is_there and at_s < 100]
+    assert sum(loss.count for loss in losses) == len(lost_s)
+    assert all(sum(loss.from_s <= at_s <= loss.to_s for loss in losses) == 1 for at_s in lost_s)
+
+
+def test_writes_before_a_pause_and_after_it_are_two_short_losses():
+    writes = [write(number, at_s) for number, at_s in enumerate([1.0, 1.5, 40.0])]
+    losses = find_losses(read_of([]), acknowledged_before(read_of([]), writes), "")
+    assert [(loss.count, loss.length_s) for loss in losses] == [(2, 0.5), (1, 0.0)]
+
+
+@pytest.mark.parametrize(
+    ("period", "longest_s", "first_fault_s", "expected"),
+    [
+        ((9.0, 10.0), 2, 10.0, True),
+        ((30.0, 32.0), 2, 10.0, True),
+        ((30.0, 32.1), 2, 10.0, False),
+        ((1.0, 1.0), 2, 10.0, False),
+        ((10.0, 10.0), 0, 10.0, False),
+        ((10.0, 10.0), 2, None, False),
+    ],
+)
+def test_longest_loss_covers_only_a_short_loss_that_a_fault_explains(
+    period, longest_s, first_fault_s, expected
+):
+    assert is_allowed(Loss(count=1, from_s=period[0], to_s=period[1]), longest_s, first_fault_s) is expected
+
+
+def test_one_missing_write_fails_and_an_incomplete_read_is_neither_a_loss_nor_a_pass():
+    plan = plan_for(application(load="redis://queue"))
+    writes = [write(0, 1.0), write(1, 2.0), write(2, 3.0, "info")]
+
+    def verdicts(*reads):
+        return [one.verdict for one in judged(lost_writes, plan, operations=writes, reads=list(reads))]
+
+    assert verdicts(read_of(writes[:2])) == verdicts(read_of(writes)) == ["pass"]
+    assert verdicts(read_of(writes[1:])) == ["fail"]
+    assert verdicts(read_of([], error="refused")) == verdicts() == ["unknown"]
+
+
+def test_a_run_says_so_if_no_data_was_checked():
+    assert [one.summary for one in judged(lost_writes, plan_for(application()))] == [lost_writes.NO_DATA]
+    assert judged(lost_writes, plan_for(application(acknowledged="cat ids"))) == []
+
+
+def test_an_outage_of_a_small_load_shows_beside_a_large_one_that_works():
+    loads = {"page": "http://app/", "order": {"url": "http://app/", "rate": 4, "connections": "both"}}
+    plan = plan_for(application(load=None, loads=loads), conditions=[])
+    operations = [write(number, number / 50, client="page") for number in range(500)]
+    for number in range(20):
+        operations.append(write(number, number / 2, client="order"))
+        operations.append(write(number, number / 2, "info" if 6 <= number < 12 else "ok", "order:kept"))
+    outages = RunEvidence(plan, RunRecords(plan, operations=operations)).outages.found
+    assert [(outage.load, outage.length_s) for outage in outages] == [("order, kept connections", 3.0)]
+
+
+@pytest.mark.parametrize(
+    ("later", "keys", "notes"),
+    [
+        ({"type": "text/html", "size": 1100}, {}, 0),
+        ({"type": "text/html", "size": 90}, {}, 1),
+        ({"type": "text/plain", "size": 1000}, {}, 1),
+        ({"type": "text/html", "size": 90}, {"contains": "cart"}, 0),
+    ],
+)
+def test_answers_that_change_under_a_fault_get_a_warning_unless_a_text_is_demanded(later, keys, notes):
+    plan = plan_for(application(load={"url": "http://app/", **keys}))
+    usual = {"type": "text/html", "size": 1000, "first_s": 0.1, "count": 9}
+    report = {"generator": "observer1-0", "shapes": [usual, {**later, "first_s": 4.5, "count": 3}]}
+    assert [one.verdict for one in judged(answer_shapes, plan, load=[report])] == ["pass"] * notes

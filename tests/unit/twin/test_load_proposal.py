@@ -1,0 +1,108 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The load that the first `up` proposes, from what ports answer and how far each load reaches."""
+
+from __future__ import annotations
+
+import pytest
+import yaml
+from ansible_collections.foundation.testbed.plugins.module_utils.agent.port_probes import names_in
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.site_map import (
+    End,
+    Flow,
+    Listener,
+    SiteMap,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.own_tests import OwnTests
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.load_proposal import (
+    Candidate,
+    Entrance,
+    Probe,
+    as_load,
+    candidates,
+    entrances,
+    load_lines,
+    rank_of,
+)
+from pydantic import ValidationError
+
+FLOATING = Entrance(("10.0.0.10",), 80, True)
+SEVERAL = Entrance(("10.0.0.1", "10.0.0.2"), 5000, False)
+TIER_OF = {"lb1": "lb", "web1": "web"}
+
+
+def web(*pages):
+    return Probe(
+        protocol="http",
+        tls=False,
+        pages=[{"name": name, "path": "/", "checksum": checksum} for name, checksum in pages],
+    )
+
+
+def reaching(*hosts):
+    flows = [
+        Flow(caller=End(), callee=End(host=host, unit="u"), port="80", is_load=True, grows=True)
+        for host in hosts
+    ]
+    return SiteMap(flows=flows)
+
+
+def test_ports_are_asked_at_the_floating_address_first_and_never_on_the_loopback():
+    ports = [("lb1", "80", False), ("lb2", "80", False), ("lb1", "9000", True), ("lb1", "53/udp", False)]
+    listeners = [Listener(end=End(host=host), port=port, is_local=is_local) for host, port, is_local in ports]
+    site_map = SiteMap(listeners=listeners, holders={"10.0.0.10": ["lb1"]})
+    found = entrances(site_map, {"lb": ["lb1", "lb2"]}, {"lb1": "10.0.0.1", "lb2": "10.0.0.2"})
+    assert found == [FLOATING, SEVERAL._replace(port=80)]
+
+
+def test_a_name_counts_only_if_it_has_a_page_of_its_own_and_one_balancer_alone_never():
+    probes = {
+        FLOATING: web(("", 1), ("typo.example", 1), ("shop.example", 2)),
+        SEVERAL._replace(port=80): web(("", 1)),
+    }
+    assert [(one.entrance, one.name) for one in candidates(probes, ["10.0.0.1"])] == [
+        (FLOATING, ""),
+        (FLOATING, "shop.example"),
+    ]
+
+
+def test_the_load_that_reaches_more_tiers_wins_and_then_the_one_at_the_floating_address():
+    status_page = Candidate(FLOATING, web(), path="/")
+    application = Candidate(SEVERAL, web(), path="/")
+    shallow = rank_of(status_page, reaching("lb1"), TIER_OF)
+    assert rank_of(application, reaching("lb1", "web1"), TIER_OF) > shallow
+    assert rank_of(application, reaching("web1"), TIER_OF) < shallow
+
+
+@pytest.mark.parametrize("tls", [False, True])
+@pytest.mark.parametrize(
+    "probe",
+    [
+        {"protocol": "http"},
+        {"protocol": "redis"},
+        {"protocol": "redis", "master": "main"},
+        *({"protocol": kind, "needs_login": True} for kind in ("redis", "postgresql", "mysql", "amqp")),
+    ],
+)
+def test_each_proposal_is_a_valid_load_and_is_a_comment_if_it_lacks_a_login(probe, tls):
+    candidate = Candidate(SEVERAL, Probe(tls=tls, **probe), "shop.example", "/a?b=c")
+    text = "\n".join(load_lines([candidate, candidate]))
+    assert (yaml.safe_load(text) is None) == candidate.probe.needs_login
+    assert OwnTests.model_validate(yaml.safe_load(text.replace("# load:", "load:"))).load.url
+    assert OwnTests.model_validate({"load": as_load(candidate)}).load.url
+
+
+@pytest.mark.parametrize("page", [{"name": "a\nb: c"}, {"path": '/"}\nunits: []'}, {"path": "/x\n"}])
+def test_a_host_cannot_write_its_own_lines_into_the_file(page):
+    with pytest.raises(ValidationError):
+        Probe(protocol="http", tls=False, pages=[{"name": "", "path": "/", "checksum": 0, **page}])
+
+
+def test_names_come_from_lines_that_name_a_server_and_not_from_comments():
+    settings = """
+    server_name shop.example.com www.shop.example.com *.wild.example.com _; # or other.example.com
+    # server_name example.com;
+    acl api hdr(host) -i API.example.com
+    include /etc/nginx/mime.types;
+    """
+    assert list(names_in(settings)) == ["shop.example.com", "www.shop.example.com", "api.example.com"]
