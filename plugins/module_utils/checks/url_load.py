@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import math
 import resource
 from collections.abc import Mapping
 from functools import cached_property, partial
@@ -81,7 +82,11 @@ class UrlLoad(CommandLoad):
         self._schedule_next()
         await self._all_sent
         self._tally.end_second(self._second)
-        while self._unanswered and self._phase != "stopped":
+        # A session that hangs must not use up the time of the last tries.
+        patience_s = self._load["connect_timeout_s"] if self._load.get("keeps_connections") else math.inf
+        while (
+            self._unanswered and self._phase != "stopped" and self._clock.now_s() < self._end_s + patience_s
+        ):
             await asyncio.sleep(ANSWERS_LOOK_S)
         for abandon in self._unanswered.values():  # their outcome stays unknown
             abandon()

@@ -10,7 +10,7 @@ import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.site_map import SiteMap
-from ansible_collections.foundation.testbed.tests.support.sentinel_site import SYSTEM, write_site
+from ansible_collections.foundation.testbed.tests.support.sentinel_site import HOSTS, SYSTEM, write_site
 from own_project import call, cluster
 from support import record
 
@@ -138,3 +138,14 @@ def test_the_grid_has_rows_for_the_roles_and_times_the_takeover_from_a_primary_w
     takeover = record(max(site.glob("runs/*-grid-*")) / "records" / cut.records, "map.json")["takeover"]
     assert takeover["host"] not in cut.hosts
     assert takeover["after_s"] < 20
+
+
+def test_a_primary_that_is_cut_from_its_peers_loses_writes_unless_that_is_allowed(site):
+    sentinels = ",".join(HOSTS[name] for name in ("db1", "db2", "db3"))
+    system = {**SYSTEM, "load": f"redis+sentinel://{sentinels}/main"}
+    cut = {"type": "partition", "nodes": [ACTIVE], "peers": ["db"], "at": "3s", "for": "8s"}
+    (site / "roles/site/system.yml").write_text(yaml.safe_dump(system))
+    assert run(site, cut, duration="14s", status=10) == [("lost_writes", [])]
+    (site / "roles/site/system.yml").write_text(yaml.safe_dump({**system, "longest_loss": "30s"}))
+    assert run(site, cut, duration="14s") == []
+    assert record(site / "runs/latest", "results.json")["losses"]

@@ -153,6 +153,24 @@ def test_requests_leave_at_their_rate_although_none_is_answered(tmp_path, monkey
     assert (summary["sent"], summary["ok"], summary["finished"]) == (50 + last_try, 0, True)
 
 
+def test_a_generator_whose_kept_connections_hang_ends_without_waiting_for_their_timeout(
+    tmp_path, monkeypatch
+):
+    monkeypatch.setattr(command_load, "Traffic", MagicMock())
+
+    async def run():
+        server, url = await serve(b"", [], closes=False)
+        cluster = application(load={"url": url, "connections": "kept", "rate": 4, "timeout": "100s"})
+        program = program_of(plan_for(cluster, duration="1s", conditions=[]), "observer1", "r", 0, [])
+        load = {**program["load"][0], "connect_timeout_s": 0.2}
+        await UrlLoad(load, program["checks"], RunClock(time.time_ns()), tmp_path, list).run()
+        server.close()
+
+    asyncio.run(asyncio.wait_for(run(), 60))
+    summary = json.loads((tmp_path / "load.observer1-0.json").read_text())
+    assert (summary["ok"], summary["finished"]) == (0, True)
+
+
 def test_a_generator_that_cannot_record_ends_with_the_error(tmp_path, monkeypatch):
     monkeypatch.setattr(command_load, "Traffic", MagicMock())
     monkeypatch.setattr(UrlLoad, "_complete", MagicMock(side_effect=OSError("the disk is full")))
