@@ -41,7 +41,7 @@ NO_SANDBOX = "".join(
         *(f"{name}=\n" for name in _SANDBOX_LISTS),
     ]
 )
-"""Building the sandboxes of these two daemons takes a seventh of a reset's CPU time. The container stays."""
+"""Building the sandboxes of these two daemons took 4 % of a grid's CPU time. The container stays."""
 
 
 def first_boot_commands(users: Sequence[str]) -> list[str]:

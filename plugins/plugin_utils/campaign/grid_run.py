@@ -115,7 +115,7 @@ def opening(space: Space, summary: Summary, labs: int) -> str:
     )
     return (
         f"Trying {cells} of {summary.scenario}{connections}, in {where}. {effect}.\n"
-        f"That should take about {minutes} with resets, and a few more if cells break."
+        f"That should take about {minutes} with resets, and longer if cells break or playbooks are slow."
     )
 
 
@@ -125,10 +125,14 @@ def work_s(grid: GridResults) -> float:
 
 
 def wall_s(grid: GridResults, labs: int) -> float:
-    """Return how long some labs need for the next run of each open cell. Pure."""
+    """Return how long some labs need for the next run of each open cell. Pure.
+
+    The cells of the playbooks run one at a time, and leave the other labs little of the machine.
+    """
     open_cells = [cell for cell in grid.cells if cell.is_open]
     one_at_a_time_s = sum(cell.takes_s for cell in open_cells if cell.table == "playbook")
-    return max([work_s(grid) / max(labs, 1), one_at_a_time_s, *(cell.takes_s for cell in open_cells)])
+    side_by_side_s = (work_s(grid) - one_at_a_time_s) / max(labs, 1)
+    return max([one_at_a_time_s + side_by_side_s, *(cell.takes_s for cell in open_cells)])
 
 
 def _minutes(seconds: float) -> str:

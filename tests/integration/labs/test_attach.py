@@ -4,19 +4,24 @@
 
 from __future__ import annotations
 
+import base64
 import json
 import shutil
+import subprocess
+from pathlib import Path
 
+import hiredis
 import pytest
 import staging_site
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from own_project import call
-from staging_site import HOSTS, KEYS, on
+from staging_site import HOSTS, KEYS, NETWORK, on
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow, pytest.mark.safety, pytest.mark.timeout(2400)]
 CLUSTER = "inventories/site/cluster.yml"
 SYSTEM = "roles/site/system.yml"
+DRIVERS = "/usr/lib/python3/dist-packages"
 TRACES = (
     "find /etc /run /usr/local /var/lib -name '*foundation?testbed*'; nft list tables | grep testbed || true"
 )
@@ -92,6 +97,26 @@ def test_the_grid_command_measures_a_failover_and_holds_faults_only_after_new_co
         ["no fault", "crashed", "paused"], "held"
     )
     assert not summary.resets_system
+
+
+def test_a_load_that_writes_needs_new_consent_and_a_driver_and_removes_only_its_own_key(site):
+    url = f"redis://:{{{{ redis_password }}}}@{NETWORK}.{HOSTS['cache1']}/3"
+    redis = "redis-cli --no-auth-warning -n 3 -a $(sed -n 's/^requirepass //p' /etc/redis/redis.conf)"
+    change(site / SYSTEM, lambda system: system.update(load=url))
+    assert "agreed to" in call(site, "run", scenario(site), status=2)
+    assert "creates a key" in call(site, "up", "--yes")
+    assert "python3-hiredis" in call(site, "run", scenario(site), status=12)
+    packed = subprocess.check_output(["tar", "cz", "hiredis"], cwd=Path(hiredis.__file__).parents[1])
+    unpack = f"base64 -d <<END | tar xz -C {DRIVERS}\n{base64.encodebytes(packed).decode()}END"
+    on("cache1", f"{redis} SET testbed_of_the_user 1; {unpack}")
+    try:
+        call(site, "run", scenario(site))
+        assert on("cache1", f"{redis} KEYS '*'") == "testbed_of_the_user\n"
+    finally:
+        on("cache1", f"{redis} FLUSHDB; rm -r {DRIVERS}/hiredis")
+    assert [len(read["found"]) for read in json.loads((site / "runs/latest/read_back.json").read_text())] == [
+        2
+    ]
 
 
 def test_a_named_playbook_runs_under_load_and_the_users_tests_judge_the_recovery(site):

@@ -49,7 +49,7 @@ def holder_of_floating_address(site):
 
 
 def run(site, fault, duration="25s"):
-    """Run a fault under the load that `new` has guessed; the verdict must be a pass."""
+    """Run a fault under the load that `up` has proposed; the verdict must be a pass."""
     scenario = {
         "name": "example",
         "system": "site",

@@ -16,6 +16,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage import FaultCost, Outage
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_back import Loss
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.cold_start import (
     ColdStart,
@@ -343,3 +344,13 @@ def test_a_url_gets_fewer_requests_only_if_the_user_has_set_no_rate(keys, rate):
 def test_equal_servers_have_no_grid():
     with pytest.raises(InputError, match="`testbed search etcd` tests it"):
         build_space(read_subject("etcd", cluster_of(3), None), cluster_of(3), only_grid=True)
+
+
+@pytest.mark.parametrize(("failures", "state"), [({}, "held"), ({"lost writes": "Some are gone."}, "broken")])
+def test_a_cell_shows_its_lost_writes_and_breaks_only_if_they_are_not_allowed(failures, state):
+    lost = {"lost": 193, "losses": [Loss(count=193, from_s=2, to_s=26.1)], "failures": failures}
+    space = space_of(site(load="redis://10.1.0.100"), only=PAUSED)
+    grid = Simulation(space, when_paused(2.0), when_paused(lost, {}))
+    (cell,) = [cell for cell in grid.summary.grid.cells if cell.longest_s]
+    assert (cell.text, cell.state) == ("2.0 s, 193 lost in 24.1 s", state)
+    assert grid.summary.reads_back
