@@ -86,7 +86,6 @@ class CommandLoad:
         self._users, self._end_s = int(load["levels"][0][1]) // load["generators"], load["duration_s"]
         self._wait_s, self._is_endless = checks["recovery_wait_s"], load.get("endless", False)
         self._stop_s, self._phase = self._end_s + (ENDING_S if self._is_endless else self._wait_s), "main"
-        self._client: str = load["clients"][0]["name"]
         self._sent_s: list[float] = []
         self._sent_elsewhere_s: dict[str, list[float]] = {}
         """By address that the plan does not know; it may float between the nodes."""
@@ -121,6 +120,11 @@ class CommandLoad:
     @property
     def _threads(self) -> int:
         return int(self._users) + 1
+
+    @property
+    def _client(self) -> str:
+        """The name of its client in the history."""
+        return "command"
 
     def _own_summary(self) -> dict[str, Any]:
         """Return what a subclass adds to the summary."""

@@ -24,11 +24,12 @@ class HttpAnswer:
     The body passes through: it is counted, and searched for a `wanted` text.
     """
 
-    def __init__(self, method: str, wanted: bytes = b""):
+    def __init__(self, method: str, wanted: bytes = b"", keeps_connection: bool = False):
         self.status = 0
         self.size = 0
         self.has_wanted_text = not wanted
         self._wanted = wanted
+        self._keeps_connection = keeps_connection
         self._tail = b""
         self._is_old_http = False
         self.headers: dict[str, str] = {}
@@ -39,8 +40,10 @@ class HttpAnswer:
     @property
     def ends_connection(self) -> bool:
         """Whether the server takes no further request on this connection."""
+        if self._is_closed or not self._keeps_connection:
+            return True
         wishes = self.headers.get("connection", "").lower()
-        return self._is_closed or "close" in wishes or (self._is_old_http and "keep-alive" not in wishes)
+        return "close" in wishes or (self._is_old_http and "keep-alive" not in wishes)
 
     def feed(self, data: bytes) -> bool:
         """Take the next bytes, or none at the end of the connection; returns whether the answer is whole.

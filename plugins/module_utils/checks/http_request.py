@@ -14,6 +14,7 @@ import ssl
 from collections.abc import Mapping
 from typing import Any, Callable, Optional
 
+from ..linux.keepalive import probe_every_second
 from .channels import Abandon, NewChannels, Report, Sender
 from .http_answer import HttpAnswer
 
@@ -115,8 +116,8 @@ def _family_of(host: str) -> Optional[socket.AddressFamily]:
         return None
 
 
-def _new_answer(request: Request) -> HttpAnswer:
-    return HttpAnswer(request["method"], request.get("contains", "").encode())
+def _new_answer(request: Request, keeps_connection: bool = False) -> HttpAnswer:
+    return HttpAnswer(request["method"], request.get("contains", "").encode(), keeps_connection)
 
 
 def _judge(request: Request, answer: HttpAnswer, look: Optional[Look]) -> str:
@@ -150,8 +151,9 @@ class HttpChannel:
 
     async def send(self, testbed_id: str, timeout_s: float) -> str:
         """Send one request, and read the whole answer; returns what went wrong, or nothing."""
-        answer = _new_answer(self._request)
-        message = message_of(with_id(self._request, testbed_id), self._connect_timeout_s is not None)
+        is_kept = self._connect_timeout_s is not None
+        answer = _new_answer(self._request, is_kept)
+        message = message_of(with_id(self._request, testbed_id), is_kept)
         limit_s = self._connect_timeout_s or timeout_s
         try:
             if self._connect_timeout_s and not self._streams:
@@ -170,6 +172,7 @@ class HttpChannel:
         self._streams = await asyncio.open_connection(
             request["host"], request["port"], ssl=context, server_hostname=_server_name(request)
         )
+        probe_every_second(self._streams[1].get_extra_info("socket"))
         return self._streams
 
     async def _exchange(self, message: bytes, answer: HttpAnswer) -> None:

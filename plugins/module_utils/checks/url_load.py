@@ -42,6 +42,10 @@ class UrlLoad(CommandLoad):
     def _threads(self) -> int:
         return MAX_STORE_THREADS if "store" in self._load else LOOKUP_THREADS
 
+    @property
+    def _client(self) -> str:
+        return str(self._load["clients"][0]["name"])
+
     @cached_property
     def _shapes(self) -> AnswerShapes:
         return AnswerShapes()

@@ -14,6 +14,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ..linux.keepalive import probe_every_second
 from ..load.client_variables import variable, without_values
 from ..paths import AGENT
 from ..workload import COLLECTION
@@ -82,6 +83,8 @@ class StoreConnection(ABC):
     def watch(self, descriptor: int) -> None:
         """Take a copy of the driver's socket, which stays valid whatever the driver closes."""
         self._socket = socket.socket(fileno=os.dup(descriptor))
+        if not any(name.startswith("keepalives") for name in self.store["options"]):
+            probe_every_second(self._socket)
 
     @property
     def was_closed_by_server(self) -> bool:

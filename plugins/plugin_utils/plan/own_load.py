@@ -22,7 +22,10 @@ from .own_tests import load_hosts, outage_of, tests_of
 
 PARALLEL_DRIVERS = 3
 KEPT_TIMEOUT_S = 30.0
-"""Applications wait long for an answer on a connection that has worked, and most drivers wait for ever."""
+"""Applications wait long for an answer on a connection that has worked, and most drivers wait for ever.
+
+One that fails over by itself cannot: only its timeout ends a session with a server that is paused.
+"""
 MIN_POOL = 4
 MAX_POOL = 50
 
@@ -88,7 +91,9 @@ def _url_load(name: str, load: OwnLoad, scenario: Scenario, cluster: ClusterView
     by_host = _command_load(load, load_hosts(scenario.system, cluster, name), scenario)
     shares = [(generator, is_kept) for generator in by_host for is_kept in load.halves]
     for index, (generator, is_kept) in enumerate(shares):
-        timeout_s = given_timeout_s or max(2 * slow_s, KEPT_TIMEOUT_S if is_kept else 0.0)
+        timeout_s = given_timeout_s or max(
+            2 * slow_s, KEPT_TIMEOUT_S if is_kept and not load.fails_over else 0.0
+        )
         clients = {**generator["clients"][0], "name": name or "command"}
         own = {
             **what_is_sent(scenario.system, name, load),

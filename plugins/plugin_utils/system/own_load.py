@@ -85,7 +85,7 @@ class OwnLoad(Command):
     """
     timeout: Annotated[Time, Field(le=MAX_URL_TIMEOUT_S), durations(0.1, MAX_URL_TIMEOUT_S)] | None = None
     """Only for a URL: the time limit for an answer.
-    Default: `2s`, or twice `outage.slow` if that is longer; `30s` on a kept connection
+    Default: `2s`, or twice `outage.slow` if that is longer; `30s` on a kept connection to one address
     """
     connections: Literal["new", "kept", "both"] | None = None
     """Only for a URL: whether requests open a connection, or use [a kept one](loads.md#kept-connections).
@@ -152,6 +152,12 @@ class OwnLoad(Command):
     def usual_rate(self) -> float:
         """The requests per second, unless a scenario has another rate."""
         return STORE_RATE if self.store and "rate" not in self.model_fields_set else self.rate
+
+    @property
+    def fails_over(self) -> bool:
+        """Whether the client itself chooses among several servers."""
+        store = self.store
+        return bool(store and (store.master or len(store.hosts) > 1))
 
     @property
     def halves(self) -> list[bool]:

@@ -90,7 +90,7 @@ def test_an_answer_without_the_demanded_text_fails():
 def test_a_text_is_found_however_the_body_is_cut_into_chunks_and_packets(chunks, wanted, step):
     body = "".join(f"{len(chunk)}\r\n{chunk}\r\n" for chunk in chunks)
     data = f"HTTP/1.1 200 OK\r\nX: {wanted}\r\nTransfer-Encoding: chunked\r\n\r\n{body}0\r\n\r\n".encode()
-    answer = HttpAnswer("GET", wanted.encode())
+    answer = HttpAnswer("GET", wanted.encode(), keeps_connection=True)
     assert [answer.feed(data[start : start + step]) for start in range(0, len(data), step)][-1]
     assert (answer.has_wanted_text, answer.size) == (wanted in "".join(chunks), len("".join(chunks)))
 

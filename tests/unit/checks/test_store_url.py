@@ -122,6 +122,11 @@ def test_a_store_gets_half_of_its_writes_over_kept_connections_and_one_place_for
     assert len({part["unique"] for part in (*first, *second)}) == 4
 
 
+@pytest.mark.parametrize("url", ["amqp://a,b", "redis+sentinel://a/main"])
+def test_a_client_that_fails_over_by_itself_does_not_wait_long_on_a_kept_connection(url):
+    assert [part.operation_timeout_s for part in plan_for(application(load=url)).load] == [2, 2]
+
+
 def test_named_loads_have_their_own_generators_and_rates():
     plan = plan_for(application(load=None, loads={"page": "http://app/", "jobs": "amqp://queue"}))
     generators = [(part.generator, part.clients[0].name) for part in plan.load]
