@@ -15,10 +15,13 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems 
 
 PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
 DEFAULTS = {"scenario/workload.py": "register"}
-# Here the name is a protocol of the sql client.
-PROTOCOLS = dict.fromkeys(
-    ("system/clients.py", "project/server_address.py", "project/trial.py"), "postgresql"
-)
+# Here the name is a protocol: of the sql client, or of a store as the load.
+OF_THE_CLIENT = ("system/clients.py", "project/server_address.py", "project/trial.py")
+OF_THE_LOAD = (
+    "system/store_url.py", "records/plan_load.py", "stores/connection.py", "cluster/attached_terms.py",
+    "agent/port_probes.py", "twin/load_proposal.py",
+)  # fmt: skip
+PROTOCOLS = dict.fromkeys((*OF_THE_CLIENT, *OF_THE_LOAD), "postgresql")
 # Names that are also common words.
 OTHER_MEANINGS = {
     "action",

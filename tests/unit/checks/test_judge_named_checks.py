@@ -145,7 +145,9 @@ def test_a_pass_without_a_check_says_what_was_judged():
     ],
 )
 def test_a_command_must_run_and_send_something_during_each_fault(sent_s, ended_s, problem):
-    operation = SimpleNamespace(phase="main", answered=True, invoke_ns=0, complete_ns=ended_s * 1e9)
+    operation = SimpleNamespace(
+        client="command", phase="main", answered=True, invoke_ns=0, complete_ns=ended_s * 1e9
+    )
     records = RunRecords(operations=[operation], load=[{"sent_s": sent_s}])
     problems = command_problems(plan_for(application()), records, KILLED)
     assert [each[: len(problem)] for each in problems] == [problem] * bool(problem)
