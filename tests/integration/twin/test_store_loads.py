@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import gzip
 import json
-import subprocess
+import socket
 
 import pytest
 import yaml
@@ -66,7 +66,7 @@ def site(tmp_path_factory):
             (folder / "scenarios/proposed.txt").write_text((folder / "roles/site/system.yml").read_text())
             yield folder
         assert packets_at(ORIGINAL) == packets_before
-        subprocess.run(["ping", "-c1", STORE], capture_output=True, check=True)
+        socket.create_connection((STORE, 22), 10).close()  # the control: from here, the stand-ins answer
         assert packets_at(ORIGINAL) > packets_before
 
 
