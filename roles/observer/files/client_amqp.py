@@ -21,7 +21,9 @@ FILLED = pika.BasicProperties(delivery_mode=2, type="filled")
 def connect_to_broker(description: Data, host: str, port: int, timeout_s: float) -> Any:
     """Return a connection of pika, logged in."""
     login = pika.PlainCredentials(description["user"], description["password"])
-    timeouts = dict.fromkeys(("socket_timeout", "stack_timeout", "blocked_connection_timeout"), timeout_s)
+    timeouts: Data = dict.fromkeys(
+        ("socket_timeout", "stack_timeout", "blocked_connection_timeout"), timeout_s
+    )
     tls = tls_of(description)
     secure = tls and pika.SSLOptions(tls.context, tls.server_name or host)
     return pika.BlockingConnection(
