@@ -12,6 +12,8 @@ from ..records.read_back import Loss, ReadBack
 
 GAP_S = 5.0
 """Lost writes that lie further apart are two losses, as those before a pause and after it are."""
+LOSSES_PER_FAULT = 2
+"""A fault can move the primary when it starts, and again when it is healed."""
 
 
 def acknowledged_before(read: ReadBack, operations: Iterable[Operation]) -> list[tuple[float, str]]:
@@ -38,8 +40,10 @@ def find_losses(read: ReadBack, acknowledged: Sequence[tuple[float, str]], load:
     return losses
 
 
-def is_allowed(loss: Loss, longest_loss_s: float, first_fault_s: float | None) -> bool:
-    """Return whether `longest_loss` covers a loss. One before the first fault counts until that fault."""
-    if not longest_loss_s or first_fault_s is None:
-        return False
-    return max(loss.to_s, first_fault_s) - loss.from_s <= longest_loss_s
+def unexplained(losses: Sequence[Loss], longest_loss_s: float, fault_starts_s: Sequence[float]) -> list[Loss]:
+    """Return the losses that `longest_loss` does not cover. One before the first fault counts until then."""
+    if not longest_loss_s or not fault_starts_s:
+        return list(losses)
+    first_fault_s = min(fault_starts_s)
+    too_long = [loss for loss in losses if max(loss.to_s, first_fault_s) - loss.from_s > longest_loss_s]
+    return too_long or list(losses[LOSSES_PER_FAULT * len(fault_starts_s) :])

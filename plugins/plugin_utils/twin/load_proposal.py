@@ -103,7 +103,8 @@ def entrances(
             ports.setdefault(listener.end.host, set()).add(int(listener.port))
     found = []
     for address, holders in site_map.holders.items():
-        found += [Entrance((address,), port, True) for port in sorted(ports.get(holders[0], ()))]
+        held_ports = {port for host in holders for port in ports.get(host, ())}
+        found += [Entrance((address,), port, True) for port in sorted(held_ports)]
     for hosts in tiers.values():
         for port in sorted({port for host in hosts for port in ports.get(host, ())}):
             listening = tuple(addresses[host] for host in hosts if port in ports.get(host, ()))

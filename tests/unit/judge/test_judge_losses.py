@@ -10,7 +10,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.evidence 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.losses import (
     acknowledged_before,
     find_losses,
-    is_allowed,
+    unexplained,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import answer_shapes, lost_writes
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
@@ -84,7 +84,16 @@ def test_writes_before_a_pause_and_after_it_are_two_short_losses():
 def test_longest_loss_covers_only_a_short_loss_that_a_fault_explains(
     period, longest_s, first_fault_s, expected
 ):
-    assert is_allowed(Loss(count=1, from_s=period[0], to_s=period[1]), longest_s, first_fault_s) is expected
+    loss = Loss(count=1, from_s=period[0], to_s=period[1])
+    fault_starts_s = [] if first_fault_s is None else [first_fault_s]
+    assert unexplained([loss], longest_s, fault_starts_s) == ([] if expected else [loss])
+
+
+def test_a_store_that_keeps_dropping_single_writes_loses_more_than_one_fault_explains():
+    losses = [Loss(count=1, from_s=at_s, to_s=at_s) for at_s in (10.0, 16.0, 22.0)]
+    assert unexplained(losses[:2], 2, [10.0]) == []
+    assert unexplained(losses, 2, [10.0]) == losses[2:]
+    assert unexplained(losses, 2, [10.0, 20.0]) == []
 
 
 def test_one_missing_write_fails_and_an_incomplete_read_is_neither_a_loss_nor_a_pass():

@@ -55,6 +55,11 @@ def test_ports_are_asked_at_the_floating_address_first_and_never_on_the_loopback
     assert found == [FLOATING, SEVERAL._replace(port=80)]
 
 
+def test_a_floating_address_that_no_host_holds_leaves_the_ports_of_the_hosts():
+    site_map = SiteMap(listeners=[Listener(end=End(host="lb1"), port="80")], holders={"10.0.0.10": []})
+    assert entrances(site_map, {"lb": ["lb1"]}, {"lb1": "10.0.0.1"}) == [Entrance(("10.0.0.1",), 80, False)]
+
+
 def test_a_name_counts_only_if_it_has_a_page_of_its_own_and_one_balancer_alone_never():
     probes = {
         FLOATING: web(("", 1), ("typo.example", 1), ("shop.example", 2)),

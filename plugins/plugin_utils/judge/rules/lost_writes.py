@@ -11,7 +11,7 @@ from ...records.judgement import LOST_WRITES, Doubt, Judgement, note, undecided
 from ...records.plan_load import PlannedLoad
 from ...records.read_back import Loss, ReadBack
 from ..evidence import RunEvidence
-from ..losses import acknowledged_before, find_losses, is_allowed
+from ..losses import acknowledged_before, find_losses, unexplained
 
 NO_DATA = "No data was checked. For that, use a database or a broker as a load, or add `acknowledged`."
 MAX_NAMED = 3
@@ -47,24 +47,24 @@ def _of_read(evidence: RunEvidence, read: ReadBack, part: PlannedLoad) -> Iterat
         yield note(f"No write was lost: all {total} were read back.")
         return
     applied = (fault for fault in evidence.faults if fault.applied_s is not None)
-    first_fault_s = min((fault.window(plan.fault(fault.id))[0] for fault in applied), default=None)
+    fault_starts_s = [fault.window(plan.fault(fault.id))[0] for fault in applied]
     longest_s = plan.checks.longest_loss_s
     count = sum(loss.count for loss in losses)
     summary = f"{count} of {total} {'was' if count == 1 else 'were'} lost, {_when(losses)}."
-    too_long = [loss for loss in losses if not is_allowed(loss, longest_s, first_fault_s)]
-    if not too_long:
+    failing = unexplained(losses, longest_s, fault_starts_s)
+    if not failing:
         yield note(f"{summary} longest_loss allows {duration(longest_s)}.")
         return
     promise = "If a fault may lose some, set longest_loss."
     if longest_s:
-        promise = f"longest_loss allows only {duration(longest_s)}, at a fault."
+        promise = f"longest_loss allows only {duration(longest_s)}, at most twice for each fault."
     yield Judgement(
         verdict="fail",
         summary=summary,
-        evidence=f"The first is {too_long[0].first_value}. {promise}",
+        evidence=f"The first is {failing[0].first_value}. {promise}",
         title=f"no acknowledged write{of_load} is lost",
         subject=plan.scenario.system,
-        at_s=too_long[0].from_s,
+        at_s=failing[0].from_s,
         count=count,
         kinds=[LOST_WRITES],
     )
