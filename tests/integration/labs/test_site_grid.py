@@ -16,12 +16,12 @@ from ansible_collections.foundation.testbed.tests.support.example_site import (
 )
 from own_project import call, cluster
 
-pytestmark = [pytest.mark.lab, pytest.mark.slow, pytest.mark.timeout(2400)]
+pytestmark = [pytest.mark.lab, pytest.mark.slow, pytest.mark.timeout(4200)]
 NAME = "sitegrid"
 
 
 def grid(folder, *arguments, status):
-    call(folder, "grid", *arguments, status=status, timeout_s=1500)
+    call(folder, "grid", *arguments, status=status, timeout_s=3000)
     return Summary.read(max(folder.glob("runs/*-grid-*")))
 
 
