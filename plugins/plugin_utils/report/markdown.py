@@ -17,7 +17,7 @@ from ..records.run_records import write_text
 from .found_rows import FoundRows, found_rows, without_rows
 from .outage_words import holder_lines
 from .sentence import further_reasons, sentence
-from .words import NOTHING, VERDICT_WORDS, amount, promised, seconds, steady_rows, threshold
+from .words import IN_BACKTICKS, NOTHING, VERDICT_WORDS, amount, promised, seconds, steady_rows, threshold
 
 MARKS = {"pass": "✅ pass", "fail": "❌ fail", "unknown": "⚠️ unknown"}
 HELD = {True: "✅ held", False: "❌ did not hold", None: "⚠️ unknown"}
@@ -97,7 +97,7 @@ def _more(count: int) -> list[str]:
 
 def bullets(lines: Sequence[str]) -> str:
     """Return at most MAX_ROWS lines as a list."""
-    return "\n".join(f"- {plain(line)}" for line in [*lines[:MAX_ROWS], *_more(len(lines) - MAX_ROWS)])
+    return "\n".join(f"- {with_code(line)}" for line in [*lines[:MAX_ROWS], *_more(len(lines) - MAX_ROWS)])
 
 
 def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
@@ -113,7 +113,17 @@ def rows_table(found: FoundRows) -> str:
 
 def plain(value: str) -> str:
     """Return text on one line, with its markup escaped."""
-    return MARKUP.sub(lambda match: f"{match[0][:-1]}\\{match[0][-1]}", " ".join(value.split()))
+    return _escaped(" ".join(value.split()))
+
+
+def with_code(value: str) -> str:
+    """Return text on one line, with no markup but its parts in backticks. It must not stand in a table."""
+    parts = IN_BACKTICKS.split(" ".join(value.split()))
+    return "".join(f"`{part}`" if place % 2 else _escaped(part) for place, part in enumerate(parts))
+
+
+def _escaped(text: str) -> str:
+    return MARKUP.sub(lambda match: f"{match[0][:-1]}\\{match[0][-1]}", text)
 
 
 def write_summary(folder: Path, text: str) -> None:

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from jinja2 import ChainableUndefined, Environment, FileSystemLoader
-from markupsafe import Markup
+from markupsafe import Markup, escape
 from pydantic_core import to_json
 
 from ..inputs.secrets import scenario_without_secrets
@@ -142,8 +142,14 @@ def environment() -> Environment:
         lateness=lateness,
         least_answered=_least_answered,
         caught=words.caught,
+        code=_with_code,
     )
     return made
+
+
+def _with_code(text: str) -> Markup:
+    """Return a text as HTML, with each part in backticks as code."""
+    return Markup(words.IN_BACKTICKS.sub(r"<code>\1</code>", str(escape(text))))
 
 
 def script(text: str) -> Markup:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from typing import Any
 
@@ -16,6 +17,7 @@ NOTHING = "\N{EN DASH}"
 VERDICT_WORDS = {"pass": "Passed", "fail": "Failed", "unknown": "Unknown"}
 COMPARISON_WORDS = {">=": "at least", "<=": "at most", ">": "above", "<": "below", "==": "exactly"}
 COMPARISON_SIGNS = {">=": "≥", "<=": "≤"}
+IN_BACKTICKS = re.compile(r"(?<!`)`([^`\n]{1,200})`(?!`)")
 Settings = Mapping[str, Mapping[str, Any]]
 """The settings of each client group."""
 
