@@ -11,6 +11,8 @@
       foundation.testbed.grid:
         system: "{{ scenario | default(omit) }}"
         only: "{{ only | default(omit) }}"
+        since: "{{ since | default(omit) }}"
+        fail_if_worse: "{{ fail_if_worse | default(omit) }}"
         seed: "{{ seed | default(omit) }}"
         shard: "{{ shard | default(omit) }}"
         resume: "{{ resume | default(omit) }}"

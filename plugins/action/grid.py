@@ -11,11 +11,14 @@ from ..module_utils.mistake import Mistake
 from ..plugin_utils.ansible_adapter.searching_action import SEARCHING_ARGUMENTS, SearchingAction
 from ..plugin_utils.campaign import beginning, grid_words, journal, resuming
 from ..plugin_utils.campaign.choosing_cells import only_system, read_selection
+from ..plugin_utils.campaign.earlier_grids import given_grid, latest_answers
 from ..plugin_utils.campaign.grid_run import URL_RATE, GridRun, opening
+from ..plugin_utils.campaign.room import TwinRoom
 from ..plugin_utils.campaign.summary import Summary
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.strategy.campaign import Campaign
 from ..plugin_utils.strategy.drawable import build_space
+from ..plugin_utils.strategy.grid.changes import EarlierGrid
 from ..plugin_utils.strategy.space import Space
 from ..plugin_utils.strategy.subject import read_subject
 
@@ -26,6 +29,8 @@ class ActionModule(SearchingAction):
     ARGUMENTS: ClassVar = {
         "system": {"type": "str"},
         "only": {"type": "list", "elements": "str", "default": []},
+        "since": {"type": "str"},
+        "fail_if_worse": {"type": "bool", "default": False},
         **SEARCHING_ARGUMENTS,
     }
 
@@ -39,8 +44,12 @@ class ActionModule(SearchingAction):
             summary.grid = Campaign(space, (summary.shards[0], summary.of_shards)).whole_grid
             self.live.say(f"{opening(space, summary, most_labs)}\n\n{grid_words.terminal_text(summary)}")
             return {"changed": False}
+        tries_fixes = isinstance(self.room, TwinRoom) and most_labs > 1
         return self.run_campaign(
-            space, summary, folder, lambda own: GridRun(space, summary, own, self.live, most_labs)
+            space,
+            summary,
+            folder,
+            lambda own: GridRun(space, summary, own, self.live, most_labs, tries_fixes),
         )
 
     def _prepare(self) -> tuple[Space, Summary, Path | None]:
@@ -52,17 +61,31 @@ class ActionModule(SearchingAction):
         )
         space = build_space(subject, self.cluster, only_grid=True)
         beginning.require_reset(space.system, self.cluster)
+        given = self.options["since"]
+        since = None if given is None else given_grid(given, self.runs_dir, subject.name)
         if not self.options["resume"]:
-            space.selection = read_selection(self.options["only"], space, self.runs_dir)
-            return space, self._new_summary(space, shard), None
+            space.selection = read_selection(self.options["only"], space, self.runs_dir, since)
+            return space, self._new_summary(space, shard, since or self._latest(subject.name)), None
         if self.options["only"]:
             raise InputError(Mistake("only", given="with resume", allowed="none, as a grid keeps its cells"))
         folder, earlier = resuming.find_earlier(self.runs_dir, subject.name, shard, "grid")
         subject.parsed.seed = earlier.seed if seed is None else seed
         space.selection = earlier.selection
         episodes = len(journal.read_episodes(folder))
-        return space, resuming.resumed(self._new_summary(space, shard), earlier, None, episodes), folder
+        fresh = self._new_summary(space, shard, since)
+        fresh.fails_only_if_worse |= earlier.fails_only_if_worse
+        return space, resuming.resumed(fresh, earlier, None, episodes), folder
 
-    def _new_summary(self, space: Space, shard: tuple[int, int]) -> Summary:
+    def _latest(self, scenario: str) -> EarlierGrid | None:
+        """Return the latest answers of the cells, if there are any. A damaged campaign stops no new grid."""
+        try:
+            latest = latest_answers(self.runs_dir, scenario)
+        except InputError as error:
+            self.user.output.warning(f"This grid is compared with no earlier one: {error}")
+            return None
+        return latest if latest.cells else None
+
+    def _new_summary(self, space: Space, shard: tuple[int, int], earlier: EarlierGrid | None) -> Summary:
         own = {"command": "grid", "selection": space.selection, "budget_s": 0.0, "min_episodes": 1}
+        own |= {"earlier": earlier, "fails_only_if_worse": self.options["fail_if_worse"]}
         return self.new_summary(space, shard, None).model_copy(update=own)

@@ -10,10 +10,10 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ..plugin_utils.ansible_adapter.conclude import conclude_run
+from ..plugin_utils.ansible_adapter.site_values import hide_secrets
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.records import run_folder
-from ..plugin_utils.system.client_values import hide_client_values
 
 
 class ActionModule(ActionBase):
@@ -29,5 +29,5 @@ class ActionModule(ActionBase):
             run_folder.require_readable(folder)
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
-        hide_client_values(task_vars)
+        hide_secrets(task_vars)
         return {**result, **conclude_run(folder, Display().display)}

@@ -18,7 +18,7 @@ from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.plan.site import peer_groups
 from ..plugin_utils.records.run_records import write_json
-from ..plugin_utils.report.short_names import short_names
+from ..plugin_utils.records.short_names import short_names
 from ..plugin_utils.site_map.words import text_lines
 
 

@@ -15,6 +15,7 @@ from ansible.utils.display import Display
 
 from ..plugin_utils.ansible_adapter.twin_action import TwinAction
 from ..plugin_utils.inputs.exit_status import ExitStatus
+from ..plugin_utils.records.origins import write_origins
 from ..plugin_utils.twin import unfinished
 from ..plugin_utils.twin.failure import explain_failure
 from ..plugin_utils.twin.inputs import stored
@@ -47,6 +48,7 @@ class ActionModule(TwinAction):
             if result.status:
                 reports = self._show_failed_units(deployment, result, began_s, show)
                 return self._failure(result, reports, undone)
+        write_origins(self.paths.home, result.origins)
         if undone and (warning := unfinished.warning_after_success(undone)):
             Display().warning(warning)
         return {"changed": True, "blocked": result.blocked}

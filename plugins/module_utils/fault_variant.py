@@ -84,7 +84,7 @@ class Variant:
 class Cell(Variant):
     """A column of the grid, which tries it once on each unit, kind of host or connection. It is never drawn.
 
-    - `title`: the head of the column, and `place` its number from the left.
+    - `title`: the head of the column, and `place` its number from the left. `meaning` explains the title.
     - `hits_unit`: it hits one unit, which the grid adds as the key `unit`.
     - `is_needed`: it is tried early, and a search cannot pass without it.
     - `is_mild`: attached hosts allow it without a request.
@@ -96,6 +96,7 @@ class Cell(Variant):
     """
 
     title: str = ""
+    meaning: str = ""
     place: int = 0
     hits_unit: bool = False
     is_needed: bool = False

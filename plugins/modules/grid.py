@@ -24,6 +24,17 @@ options:
     type: list
     elements: str
     default: []
+  since:
+    description:
+      - The grid to compare with, as its folder or a copy of its C(campaign.json).
+      - By default, each cell is compared with its latest answer in O(runs_dir).
+    type: str
+    version_added: 0.27.0
+  fail_if_worse:
+    description: Let a broken cell fail the task only if it has become worse. The verdict is still C(fail).
+    type: bool
+    default: false
+    version_added: 0.27.0
   seed:
     description: Seed of the load.
     type: str

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.beginning import new_summary
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.certificates import (
     certificates,
     open_hangs,
 )

@@ -28,6 +28,10 @@ def space_of(cluster=None, only=()):
     return space
 
 
+def plan_of(job):
+    return job.about.broken.plan if job.remedy else job.about.plan
+
+
 class Simulation:
     """Stands in for the labs. `outage_s` gives what a job's last fault costs, from its plan in words."""
 
@@ -42,10 +46,14 @@ class Simulation:
         shard = settings.get("shard", (1, 1))
         own = {"command": "grid", "selection": space.selection, "budget_s": 0.0, "min_episodes": 1}
         self.summary = new_summary(space, shard, None, "").model_copy(update=own)
-        self.folder = Path(f"runs/1-grid-own-{shard[0]}")
+        self.summary = self.summary.model_copy(update=settings.get("summary", {}))
+        self.folder = Path(f"runs/{settings.get('number', 1)}-grid-own-{shard[0]}")
+        self.summary.run = self.folder.name
         self.folder.mkdir(parents=True, exist_ok=True)
         self.live = mock.Mock(redraws=False)
-        GridRun(space, self.summary, self.folder, self.live, self.labs).run(self, self.is_interrupted)
+        GridRun(space, self.summary, self.folder, self.live, self.labs, self.labs > 1).run(
+            self, self.is_interrupted
+        )
 
     def is_interrupted(self):
         return len(self.jobs) == self.stop_after
@@ -53,17 +61,18 @@ class Simulation:
     def check(self, _samples):
         return {}
 
-    def carry_out(self, work, interrupted):
+    def carry_out(self, work, interrupted, in_copies=False):
         running = []
         while work.left_s() > 0 and not interrupted():
             while len(running) < self.labs and (job := work.next_job(running)):
                 running.append(job)
             job = running.pop(self.dice.randrange(len(running)))
             self.jobs.append(job)
+            assert in_copies == bool(job.remedy)
             work.record(job, self.outcome(job), None)
 
     def outcome(self, job):
-        plan = job.about.plan
+        plan = plan_of(job)
         said = plan_words(plan, self.space)
         cost = FaultCost()
         if plan.faults and (outage_s := self.outage_s(said, job)):
@@ -91,4 +100,4 @@ class Simulation:
         return next(cell for cell in self.summary.grid.cells if (cell.row, cell.column) == (row, column))
 
     def runs(self, said):
-        return [job for job in self.jobs if said in plan_words(job.about.plan, self.space)]
+        return [job for job in self.jobs if said in plan_words(plan_of(job), self.space)]

@@ -11,7 +11,7 @@ from ..checks import tiers
 from ..load import client_variables
 from ..packets.addresses import announced_addresses
 from . import heal as healing
-from . import load_tries, lock, site_look, site_start, site_survey
+from . import load_tries, lock, site_look, site_start, site_survey, unit_facts
 from . import preflight as checks
 from .enrolment import require_own_host
 from .problems import TaskFailed
@@ -22,6 +22,11 @@ Answer = dict[str, Any]
 def survey(check: bool, named: list[str]) -> Answer:
     """Report what runs on this host of a twin, and which of the `named` units exist."""
     return site_survey.survey(named)
+
+
+def describe(check: bool, units: list[str], files: list[str], words: list[str]) -> Answer:
+    """Report what may explain a failure on this host."""
+    return unit_facts.describe(units, files, words)
 
 
 def addresses(check: bool) -> Answer:

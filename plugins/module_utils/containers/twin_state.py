@@ -26,12 +26,14 @@ from .deployed_disk import DeployedDisk
 
 DEPLOYED = "deployed.json"
 """The controller's record of what ran on the hosts."""
+ORIGINS = "origins.json"
+"""The controller's record of which task has done what."""
 SEAL = "seal"
 """What the playbooks wrote on the controller, such as generated passwords."""
 DEPLOYED_SEAL = "deployed-seal"
 AS_OF = "as-of"
 """A file in a copy of the seal. It was modified at the deployment, and changed by the copying."""
-OF_THE_LAB = ("ssh", DEPLOYED_SEAL, "lab.json", DEPLOYED)
+OF_THE_LAB = ("ssh", DEPLOYED_SEAL, "lab.json", DEPLOYED, ORIGINS)
 MONITORING_UNITS = (f"{UNITS}-exporter.service", f"{UNITS}-prometheus.service")
 
 

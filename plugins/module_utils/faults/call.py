@@ -49,7 +49,9 @@ _running: dict[str, Interceptor] = {}
 def _column(place: int, title: str, action: str, **keys: str) -> Cell:
     words = f"{{nodes}} → {{peers}}: {HAPPENED[action]}"
     level = {"action": action, **keys}
-    return _cell(action.replace("_", "-"), words, [level], title=title, place=place, part=[AT_A_CALL])
+    meaning = HAPPENED[action].replace('"{call}"', "the call")
+    name = action.replace("_", "-")
+    return _cell(name, words, [level], title=title, meaning=meaning, place=place, part=[AT_A_CALL])
 
 
 class Call(WithHelper):

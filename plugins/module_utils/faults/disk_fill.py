@@ -160,6 +160,7 @@ class DiskFill(Fault):
         Cell(
             "no-disk", "the disk of {nodes} full", [{"target": 100}], shortest_s=2, hidden_by=[UNIT],
             needs=missing_disk, title="disk full", place=15,
+            meaning="the host's disk has no free space",
         ),
     )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (

@@ -65,6 +65,7 @@ class Interface(Fault):
         Cell(
             "interface-down", "the interfaces of {nodes} down", [{}], shortest_s=2, is_promised=True,
             title="interface down", place=11,
+            meaning="the host's network interfaces are set down",
         ),
     )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (

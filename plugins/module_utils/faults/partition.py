@@ -126,16 +126,19 @@ class Partition(Fault):
             "cut-off", "{nodes} cut off, also from clients", [{"shape": "alone", "clients": "cut"}],
             fewest_members=2, is_promised=True, title="cut off", place=10, is_needed=True,
             is_mild=True, part=[ROUND, ISOLATES],
+            meaning="the host reaches no other host, and no client",
         ),
         Cell(
             "cut-from-peers", "{nodes} cut off from its peers", [{}], fewest_members=2,
             aim=lambda one, rest: {"nodes": one, "peers": rest}, needs=_consent_for_cuts_from_peers,
             title="cut from peers", place=6, is_needed=True, part=[FROM_PEERS],
+            meaning="the host loses the other hosts of its unit, but clients still reach it",
         ),
         Cell(
             "cut-apart", "{nodes} cut off from each other", [{}], fewest_members=2, count=lambda _members: 2,
             is_pair=True, aim=lambda pair, _rest: {"groups": {"a": pair[:1], "b": pair[1:]}},
             is_promised=True, title="cut", place=20, is_needed=True, is_mild=True,
+            meaning="two hosts lose each other, but nothing else",
         ),
     )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (

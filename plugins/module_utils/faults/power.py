@@ -72,11 +72,13 @@ class Power(Fault):
         Cell(
             "rebooted", "{nodes} rebooted", [{"action": "reboot"}], shortest_s=8, hidden_by=[UNIT],
             is_promised=True, title="rebooted", place=12, is_needed=True, part=[BOOTS],
+            meaning="the host goes down, and boots again",
         ),
         Cell(
             "cold-start", "{nodes} switched off", [{"action": "off"}], shortest_s=2, hidden_by=[UNIT],
             fewest_members=2, count=lambda members: members, is_outage=True, title="cold start", place=30,
             part=[COLD],
+            meaning="all hosts are switched off, and then boot at once",
         ),
     )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (

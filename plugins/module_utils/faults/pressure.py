@@ -128,14 +128,17 @@ class Pressure(Fault):
         Cell(
             "oom-killed", "{nodes} killed for lack of memory", [{"resource": "oom"}], shortest_s=4,
             hidden_by=[UNIT], is_promised=True, title="OOM kill", place=5, hits_unit=True,
+            meaning="the kernel kills it for lack of memory",
         ),
         Cell(
             "no-memory", "95 % of the memory of {nodes} used", [{"resource": "memory", "target": 95}],
             shortest_s=4, hidden_by=[UNIT], title="no memory", place=13,
+            meaning="another process takes nearly all memory of the host",
         ),
         Cell(
             "no-cpu", "all CPU time of {nodes} used", [{"resource": "cpu"}], shortest_s=4, hidden_by=[UNIT],
             title="no CPU", place=14,
+            meaning="other processes keep all processors of the host busy",
         ),
     )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (

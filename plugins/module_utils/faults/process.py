@@ -123,18 +123,22 @@ class ProcessFault(Fault):
         Cell(
             "crashed", "{nodes} crashed", [{"action": "kill"}], hidden_by=[UNIT], is_promised=True,
             title="crashed", place=1, hits_unit=True, is_mild=True, is_needed=True,
+            meaning="its processes get SIGKILL, and may be restarted",
         ),
         Cell(
             "stopped", "{nodes} stopped", [{"action": "terminate", "hold": True}], shortest_s=2,
             hidden_by=[UNIT], is_promised=True, title="stopped", place=2, hits_unit=True, is_mild=True,
+            meaning="it is shut down in good order, and kept down",
         ),
         Cell(
             "paused", "{nodes} paused", [{"action": "pause"}], hidden_by=[UNIT], is_promised=True,
             title="paused", place=3, hits_unit=True, is_mild=True, is_needed=True,
+            meaning="its processes hang: they exist, but do nothing",
         ),
         Cell(
             "restarted", "{nodes} restarted", [{"action": "restart"}], shortest_s=2, hidden_by=[UNIT],
             is_promised=True, title="restarted", place=4, hits_unit=True,
+            meaning="it gets `systemctl restart`",
         ),
     )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (

@@ -43,13 +43,12 @@ from ..campaign.twin_reset import SharedBoots
 from ..inputs.exit_status import ExitStatus
 from ..inputs.validation import InputError
 from ..records import run_folder
-from ..system.client_values import hide_client_values
 from . import main_process
 from .campaign_lab import can_boot_copies, opened_lab
 from .erasing import confirm_erasing
 from .loaded_cluster import loaded_cluster
 from .provider_faults import lab_of
-from .site_values import provide_values
+from .site_values import hide_secrets, provide_values
 
 GALLERY = Path(__file__).resolve().parents[3] / "gallery"
 CLEANING_UP_S = 90.0
@@ -75,7 +74,7 @@ class CampaignAction(ActionBase):  # type: ignore[misc]
         try:
             self.cluster = loaded_cluster().view(task_vars)
             provide_values(task_vars)
-            hide_client_values(task_vars)
+            hide_secrets(task_vars)
             self.room = self._find_room()
             return {**result, **self.carry_out()}
         except InputError as error:

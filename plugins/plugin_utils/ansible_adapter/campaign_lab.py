@@ -44,6 +44,7 @@ from ..engine.user import User
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..inputs.validation import parse_model
+from ..records.origins import read_origins
 from ..scenario.scenario import Scenario
 from ..strategy.outcome import REDEPLOYED
 from ..suites.suite import OVERHEAD_S, child_arguments
@@ -91,8 +92,8 @@ def opened_lab(
     running = folder / RUNNING
     with contextlib.ExitStack() as stack:
         has_booted = False
+        original = lab_of(variables["testbed_id"], variables)
         if number > 1:
-            original = lab_of(variables["testbed_id"], variables)
             variables = stack.enter_context(_copy(action, variables, number))
         cluster = loaded_cluster().view(variables)
         if number > 1 and can_boot_copies(original, cluster) and not SharedBoots(running).failures_in_a_row:
@@ -107,6 +108,8 @@ def opened_lab(
         steps, deploy = reset_steps(variables, cluster), partial(_deploy, play, cluster)
         lab = Lab(hosts, cluster, user, running / str(number), shared_state(cluster), steps, deploy)
         lab.is_copy = number > 1
+        if loaded_cluster().twin:
+            lab.origins = partial(read_origins, original.home)
         if cluster.restores:
             repair = partial(_deploy, play, cluster, is_repair=True)
             restorer = restorer_of(variables, cluster, hosts)

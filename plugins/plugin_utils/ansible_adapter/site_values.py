@@ -10,12 +10,17 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.lab.command import LabError
+from ...module_utils.lab.paths import LabPaths
 from ...module_utils.linux.files import read_json, write_json
+from ..cluster.repository_checksum import source_files
 from ..cluster.twin_hosts import TwinLab
+from ..inputs.secrets import hide_everywhere
 from ..inputs.validation import InputError
-from ..system.client_values import SITE_VALUES, missing_names, require_client_values
+from ..system.client_values import SITE_VALUES, hide_client_values, missing_names, require_client_values
 from ..system.passwords import VARIABLE
+from ..twin.inputs import stored
 from ..twin.playbooks import running_twin
+from ..twin.secrets import known_secrets
 from .loaded_cluster import loaded_cluster
 
 
@@ -25,6 +30,16 @@ def provide_values(task_vars: Mapping[str, Any]) -> None:
     if twin and SITE_VALUES in task_vars and Path(task_vars[SITE_VALUES]).parent.exists():
         _refresh(Path(task_vars[SITE_VALUES]), twin, task_vars)
     require_client_values(task_vars)
+
+
+def hide_secrets(task_vars: Mapping[str, Any]) -> None:
+    """Keep the clients' variables and a twin's secrets out of the log lines that this process shows."""
+    hide_client_values(task_vars)
+    twin = loaded_cluster().twin
+    if twin and "testbed_state_dir" in task_vars:
+        inputs = stored(LabPaths(Path(task_vars["testbed_state_dir"]), twin.original_id).secrets)
+        if inputs:
+            hide_everywhere(known_secrets(inputs, source_files(twin.folder, twin.site.twin)))
 
 
 def _refresh(path: Path, twin: TwinLab, task_vars: Mapping[str, Any]) -> None:

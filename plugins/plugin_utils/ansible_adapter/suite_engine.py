@@ -18,11 +18,11 @@ from ..inputs.exit_status import ExitStatus
 from ..inputs.validation import InputError
 from ..plan.importing import Importing
 from ..suites.engine_process import Runner
-from ..system.client_values import hide_client_values
 from . import main_process
 from .compiling import create_run
 from .conclude import conclude_run
 from .connections import connected
+from .site_values import hide_secrets
 
 WAITS_FOR_ROLES = 256
 """Instead of an exit status: the run goes on in playbooks/carry_out.yml."""
@@ -54,6 +54,6 @@ def engine_runner(
             return WAITS_FOR_ROLES
         return int(conclude_run(folder, output.display)["testbed_exit"])
 
-    hide_client_values(task_vars)
+    hide_secrets(task_vars)
     with connected(action, task_vars, names) as hosts:
         yield run

@@ -18,8 +18,15 @@ from .summary import Certificate, CertifiedFault
 
 
 def cell_certificates(campaign: Campaign, grid: GridResults) -> Iterator[Certificate]:
-    """Yield a finding for each kind of failure in each cell of a campaign's `grid`."""
-    for finding in campaign.cell_findings.findings:
+    """Yield a finding for each kind of failure in each cell of a campaign's `grid`, in the cells' order."""
+    places = {cell.name: place for place, cell in enumerate(grid.cells)}
+
+    def place_of(finding: CellFinding) -> int:
+        return min(
+            (places.get(name, 0) for name in campaign.cells_of(finding.episode.plan)), default=len(places)
+        )
+
+    for finding in sorted(campaign.cell_findings.findings, key=place_of):
         yield _of_cell(finding, campaign, grid)
     cold_starts = campaign.space.cold_starts
     for cell in (
@@ -69,6 +76,8 @@ def _of_cell(finding: CellFinding, campaign: Campaign, grid: GridResults) -> Cer
         seen=finding.seen,
         cause=tuple(sorted(cause_of(plan, space))) if finding.needs_faults else (),
         cells=[f"{cell.name} ({cell.text})" for cell in cells],
+        lost=max((cell.lost for cell in cells), default=0),
+        longest_s=max((cell.longest_s for cell in cells), default=0.0),
         retried=Tally() if finding.is_confirmed else finding.fresh,
         rate=finding.fresh if finding.is_confirmed else Tally(),
         chained=finding.chained,

@@ -12,11 +12,11 @@ from ...module_utils.mistake import Mistake
 from ...module_utils.values import quoted
 from ..inputs.validation import InputError
 from ..strategy.call_plans import CallPlans
+from ..strategy.grid.changes import EarlierGrid
 from ..strategy.grid.grid import cells_of, possible_columns, possible_rows
-from ..strategy.grid.grid_results import UNANSWERED
 from ..strategy.grid.selection import BROKEN, Selection, names_in, select, wants_broken
 from ..strategy.space import Space
-from .resuming import campaigns_of
+from .earlier_grids import latest_answers
 
 
 def only_system(cluster: ClusterView) -> str:
@@ -27,8 +27,10 @@ def only_system(cluster: ClusterView) -> str:
     return str(next(iter(cluster.workloads)))  # not one of Ansible's string types
 
 
-def read_selection(given: Sequence[str], space: Space, runs_dir: Path) -> Selection:
-    """Return the cells that some names select; raises InputError."""
+def read_selection(
+    given: Sequence[str], space: Space, runs_dir: Path, since: EarlierGrid | None = None
+) -> Selection:
+    """Return the cells that some names select; raises InputError. `since` replaces the latest grids."""
     names = names_in(given)
     if given and not names:
         raise InputError(Mistake("only", given=quoted(",".join(given)), allowed=f"rows, columns or {BROKEN}"))
@@ -39,7 +41,8 @@ def read_selection(given: Sequence[str], space: Space, runs_dir: Path) -> Select
     except Mistake as mistake:
         raise InputError(mistake) from None
     if wants_broken(names):
-        selection.cells = _broken_cells(runs_dir, space.subject.name)
+        earlier = since or latest_answers(runs_dir, space.subject.name, with_searches=True)
+        selection.cells = _broken_cells(earlier, runs_dir, space.subject.name)
     if _is_surely_empty(selection, space):
         raise InputError(
             Mistake("only", given=quoted(", ".join(names)), allowed="names that have a cell in common")
@@ -60,17 +63,10 @@ def _is_surely_empty(selection: Selection, space: Space) -> bool:
     )
 
 
-def _broken_cells(runs_dir: Path, scenario: str) -> list[tuple[str, str]]:
-    """Return the cells whose latest answer is a failure, since the last whole grid; raises InputError."""
-    has_failed: dict[tuple[str, str], bool] = {}
-    for _folder, earlier in campaigns_of(runs_dir, scenario):
-        for cell in earlier.grid.cells:
-            if cell.state not in UNANSWERED:
-                has_failed.setdefault((cell.row, cell.column), cell.has_failed)
-        if earlier.grid.cells and earlier.selection.is_whole and not earlier.grid.untried:
-            break
-    cells = [place for place, is_broken in has_failed.items() if is_broken]
+def _broken_cells(earlier: EarlierGrid, runs_dir: Path, scenario: str) -> list[tuple[str, str]]:
+    """Return the cells whose latest answer is a failure; raises InputError."""
+    cells = [(cell.row, cell.column) for cell in earlier.cells if cell.has_failed]
     if not cells:
-        reason = "no cell is broken" if has_failed else f"{runs_dir} has no grid of {scenario}"
+        reason = "no cell is broken" if earlier.cells else f"{runs_dir} has no grid of {scenario}"
         raise InputError(Mistake("only", given=f"{BROKEN}, but {reason}", allowed="rows or columns"))
     return cells

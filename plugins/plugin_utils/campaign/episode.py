@@ -21,6 +21,8 @@ from ...module_utils.agent.ledger import STOPPED_EARLY
 from ...module_utils.cluster_view import ClusterView
 from ...module_utils.lab.command import LabError
 from ...module_utils.record_format import FORMAT
+from ..diagnosis.diagnosis import Remedy
+from ..diagnosis.remedies.tasks import playbook_of
 from ..engine.acknowledged import EARLIER_IDS
 from ..engine.admission import admit
 from ..engine.answers import Answer
@@ -44,21 +46,26 @@ from ..plan.programs import faults_to_check
 from ..plan.requests import used_requests
 from ..records import earlier_keys, run_folder
 from ..records.judgement import Doubt
+from ..records.origins import Origin
 from ..records.plan import Plan
 from ..records.results import Results
 from ..records.run_records import RunRecords, write_text
 from ..records.run_state import RunState
-from ..records.site_map import Watch
+from ..records.site_map import SiteMap, Watch
 from ..scenario.scenario import Scenario
 from ..strategy.hangs import after_second_wait, still_hung
 from ..strategy.outcome import UNHEALTHY, Outcome, outcome_of, unstarted
 from ..twin.aiming import UnknownRole, aimed_cluster, needs_aiming
+from ..users_ansible.outcome import Playbook
 from .chain import Chain, can_be_chained, extended
+from .diagnosing import diagnoses_of
 from .earlier_keys import sample
 from .recovery_guard import RecoveryGuard
 from .twin_reset import TwinReset
 
 ScenarioData = Mapping[str, Any]
+REMEDY_S = 300.0
+NO_REMEDY = "remedy not applied"
 
 
 class LabUnusable(Exception):
@@ -109,6 +116,10 @@ class Lab:
     guard: RecoveryGuard | None = None
     """Only attached hosts have one."""
     is_copy: bool = False
+    origins: Callable[[], Sequence[Origin]] = tuple
+    """Returns what the tasks of a twin's playbooks have done."""
+    _site_map: SiteMap | None = None
+    _remedy: Remedy | None = None
     _last: Run | None = None
     _is_outdated: bool = False
     _chain: Chain | None = None
@@ -145,11 +156,18 @@ class Lab:
         exploring: bool = False,
         heal_from_s: float | None = None,
         watches: Watch = "",
+        site_map: SiteMap | None = None,
+        remedy: Remedy | None = None,
     ) -> tuple[Outcome, Path]:
         """Return the outcome of an episode, and its records until the next one; raises LabUnusable.
 
         If `most` is above 1, the episode continues the open chain, or starts one of so many episodes.
+        The `site_map` helps to explain a failure. A `remedy` is applied after the reset, and only in a copy.
         """
+        if remedy and not self.is_copy:
+            raise LabUnusable("A remedy is tried only in a copy.", ExitStatus.TESTBED_FAILED)
+        self._site_map = site_map
+        self._remedy = remedy
         own = {"exploring": exploring, "heal_from_s": heal_from_s, "watches": watches}
         self.state = self.state.model_copy(update=own)
         if self.guard and (objection := self.guard.objection()):
@@ -179,6 +197,8 @@ class Lab:
         problems = self._reset(run, erase=not chain)
         if problems and self._is_outdated and not chain:  # the reset may need the new role
             problems = self._deploy_and_reset(run)
+        if self._remedy and not problems and (problem := self._apply(self._remedy, run)):
+            return Outcome(void=NO_REMEDY, reason=printable(problem, 300)), run.folder
         while not problems:
             try:
                 run = self._aim(run, name, scenario)
@@ -194,7 +214,7 @@ class Lab:
         results = None
         if outcome is None:
             results, records = _judge(run, plant)
-            outcome = outcome_of(results, records)
+            outcome = self._outcome_of(run, results, records)
             self._chain = extended(chain, most, outcome, results, records)
         elif chain:
             outcome.reason = f"After {chain.last.scenario.name}, without a reset: {outcome.reason}"
@@ -205,6 +225,25 @@ class Lab:
         if not outcome.hung:
             run_folder.remove_parts(run.folder)
         return outcome, run.folder
+
+    def _outcome_of(self, run: Run, results: Results, records: RunRecords) -> Outcome:
+        outcome = outcome_of(results, records)
+        if outcome.failures and not self.user.interrupted():
+            judged = (results, records)
+            outcome.diagnoses = diagnoses_of(outcome, run, self.hosts, judged, self._site_map, self.origins())
+        return outcome
+
+    def _apply(self, remedy: Remedy, run: Run) -> str:
+        """Run the tasks of a remedy with the user's Ansible; returns why they have failed, if they have."""
+        if self.hosts.playbooks is None:
+            return "this cluster runs no playbooks"
+        playbook = run.folder / "remedy.yml"
+        write_text(playbook, _yaml(playbook_of(remedy), flow=False))
+        outcome = self.hosts.playbooks.run(Playbook([str(playbook)]), REMEDY_S, self.user.interrupted)
+        left_out = [host for host in remedy.hosts if host not in outcome.by_host("ok", "changed")]
+        if outcome.status != "succeeded":
+            return f"its tasks have {outcome.status}. {outcome.problem}".strip()
+        return f"its tasks did not reach {left_out[0]}" if left_out else ""
 
     def _aim(self, run: Run, name: str, scenario: ScenarioData) -> Run:
         """Return the run with a plan for the present holders and roles; raises UnknownRole."""
@@ -227,7 +266,7 @@ class Lab:
         if problem := ask_again(run, self.hosts, self.user, first.reason):
             return still_hung(first, f"It could not be asked again: {problem}"), run.folder
         results, records = _judge(run, plant=False)
-        second = outcome_of(results, records)
+        second = self._outcome_of(run, results, records)
         if self.guard:
             self.guard.note(second, results)
         run_folder.remove_parts(run.folder)

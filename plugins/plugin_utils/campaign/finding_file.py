@@ -51,7 +51,8 @@ def read_scenario(records: Path) -> dict[str, Any]:
 def write_finding(finding: Certificate, summary: Summary, folder: Path, findings_dir: Path) -> None:
     """Write the scenario and the report of a failing run, and complete the finding."""
     records = folder / words.RECORDS / finding.records
-    cause = f" by {[tuple(hit) for hit in finding.cause or ()]!r}" if finding.is_further else ""
+    hits = [tuple(hit) for hit in finding.cause or ()]
+    cause = f" by {finding.named_cause or hits!r}" if finding.is_further else ""
     mark = f"# {finding.kind!r}{cause}, found by {summary.run!r}\n"
     path = _own_path(findings_dir, f"{summary.scenario}-{finding.name}", mark)
     scenario = read_scenario(records)

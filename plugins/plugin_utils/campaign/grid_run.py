@@ -5,16 +5,19 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from ...module_utils.words import counted
 from ..report.words import took
+from ..strategy.grid.changes import mark_changes
 from ..strategy.grid.grid_results import GridResults
 from ..strategy.outcome import Outcome
 from ..strategy.space import Space
 from . import grid_words, words
-from .labs import Job
+from .episode import LabUnusable
+from .fix_trials import NO_COPY, FixTrials
+from .labs import Job, Labs
 from .live import Live
 from .search import Search
 from .summary import Summary
@@ -29,7 +32,7 @@ BEGINNING_S = 60.0
 
 
 class GridRun(Search):
-    """The work of `testbed grid`, in up to `most_labs`.
+    """The work of `testbed grid`, in up to `most_labs`. It `tries_fixes` only if they include a twin's copy.
 
     The labs ask for work several times a second, but the answer changes only when an episode starts or ends.
     So it is worked out only then.
@@ -38,13 +41,41 @@ class GridRun(Search):
     INTERRUPTED = "The grid was interrupted; --resume continues it."
     ENDED_EARLY = "The grid ended early."
 
-    def __init__(self, space: Space, summary: Summary, folder: Path, live: Live, most_labs: int):
+    def __init__(
+        self,
+        space: Space,
+        summary: Summary,
+        folder: Path,
+        live: Live,
+        most_labs: int,
+        tries_fixes: bool = False,
+    ):
         super().__init__(space, summary, folder, live)
         self._most_labs = most_labs
+        self._tries_fixes = tries_fixes
         self._is_finished = False
         self._has_nothing_beside: list[str] | None = None
         """The names of the running jobs beside which no episode was wanted."""
         self._announced: set[str] = set()
+
+    def run(self, labs: Labs, interrupted: Callable[[], bool]) -> None:
+        """Fill in the grid, and then try the remedies of its findings if its twin can be copied."""
+        super().run(labs, interrupted)
+        if not self._campaign.space.cluster.restores:
+            return
+        trials = FixTrials(self._campaign, self._summary.findings, self._live)
+        obstacle = NO_COPY
+        if trials.left_s() and self._tries_fixes and not self._summary.ended_early:
+            self._live.say("The grid is full. Trying fixes in copies of the twin.")
+            try:
+                labs.carry_out(trials, interrupted, in_copies=True)
+            except LabUnusable as error:
+                obstacle = error.reason
+        if interrupted() or self._summary.ended_early:
+            obstacle = "the grid has ended early; --resume continues it"
+        trials.complete_findings(obstacle)
+        self._summary.spent_s = self._spent_s()
+        self._summary.write(self._folder)
 
     def left_s(self) -> float:
         """Return for how long the open cells will keep one lab busy."""
@@ -85,6 +116,12 @@ class GridRun(Search):
         )
         running = {name for run in self._running.values() for name in self._campaign.cells_of(run.plan)}
         self._live.show([state, *grid_words.live_lines(grid, running)] if self._live.redraws else [state])
+
+    def _grid(self) -> GridResults:
+        grid = super()._grid()
+        if self._summary.earlier:
+            mark_changes(grid, self._summary.earlier)
+        return grid
 
     def _save(self) -> None:
         super()._save()

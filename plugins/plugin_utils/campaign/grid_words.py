@@ -9,8 +9,11 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
+from ...module_utils.fault import fault_class, fault_kinds
 from ...module_utils.words import counted, duration, listed
-from ..report.short_names import short_names
+from ..records.short_names import short_names
+from ..site_map.words import WAY, flow_lines
+from ..strategy.grid.grid import BAD_BOOT, IN_TURN, OWN_COLUMNS
 from ..strategy.grid.grid_results import CellResult, CellState, GridResults, whole_row
 from ..strategy.grid.task_changes import change_lines
 from .summary import Summary
@@ -23,11 +26,20 @@ HEADS = {
     "playbook": "run again",
     "calls": "call",
 }
-MARKS = {CellState.BROKEN: " ✗", CellState.BROKE_ONCE: " ✗?"}
+ROWS = {
+    "units": "a unit on one host of a tier, as TIER/UNIT; `only NAME` hits one of its programs",
+    "hosts": "one whole host of a tier",
+    "connections": "the network between hosts of two tiers that talk to each other",
+    "site": "all hosts at once",
+    "playbook": "your playbooks, on the running site",
+    "calls": "one kind of request from one service to another",
+}
+ROLES = "(active) is the host that gets the requests, or that its peers follow; (standby) is another one."
 NOT_TRIED = "·"
 RUNNING = "…"
 UNREACHED = "°"
 SHOWN_UNDECIDED = 5
+SHOWN_FLOWS = 20
 WIDTH = 110
 GAP = "   "
 
@@ -39,6 +51,8 @@ class GridTable(NamedTuple):
     columns: list[str]
     rows: dict[str, list[CellResult | None]]
     host_names: dict[str, str]
+    meaning: str
+    """What one of its rows is."""
 
     def hosts_of(self, *cells: CellResult | None) -> str:
         """Return the hosts of those cells that have hit a single one."""
@@ -61,7 +75,7 @@ def tables(grid: GridResults) -> list[GridTable]:
             _label(cell): [by_place.get((cell.row, column)) for column in columns] for cell in _by_row(cells)
         }
         if cells:
-            result.append(GridTable(head, columns, rows, host_names))
+            result.append(GridTable(head, columns, rows, host_names, ROWS[name]))
     return result
 
 
@@ -95,10 +109,60 @@ def title(summary: Summary) -> str:
 
 
 def cell_words(cell: CellResult | None) -> str:
-    """Return the text of a cell, with the mark of a failure."""
+    """Return the text of a cell, with the mark of a failure and what it said before."""
     if cell is None:
         return ""
-    return (cell.text or NOT_TRIED) + MARKS.get(cell.state, "")
+    text = cell.marked_text if cell.text else NOT_TRIED
+    return f"{text} (was {cell.was})" if cell.was else text
+
+
+def meanings(grid: GridResults) -> dict[str, str]:
+    """Return what each column of a grid does, in the order of the tables."""
+    known = {cell.title: cell.meaning for kind in fault_kinds() for cell in fault_class(kind).cells}
+    known |= OWN_COLUMNS
+    columns = (column for table in tables(grid) for column in table.columns)
+    return {column: known[column] for column in columns if known.get(column)}
+
+
+def explanations(grid: GridResults) -> Iterator[str]:
+    """Yield the meaning of the columns that have a broken cell or several faults, and of the roles."""
+    wanted = {IN_TURN, BAD_BOOT, *(cell.column for cell in grid.cells if cell.has_failed)}
+    yield from (f"{column}: {meaning}." for column, meaning in meanings(grid).items() if column in wanted)
+    if has_roles(grid):
+        yield ROLES
+
+
+def has_roles(grid: GridResults) -> bool:
+    """Return whether any row is for an active or a standby host."""
+    return any(cell.row.endswith(")") for cell in grid.cells if cell.table in ("units", "hosts"))
+
+
+def comparison(summary: Summary) -> list[str]:
+    """Return a sentence on what has changed since an earlier grid, and then those cells, the worse first."""
+    if summary.earlier is None:
+        return (
+            ["There is no earlier grid, so every broken cell counts as worse."]
+            if summary.fails_only_if_worse
+            else []
+        )
+    worse = [cell for cell in summary.grid.cells if cell.change == "worse"]
+    better = [cell for cell in summary.grid.cells if cell.change == "better"]
+    counts = (
+        f"{counted(len(worse), 'cell')} worse, {len(better)} better"
+        if worse or better
+        else "no cell has changed"
+    )
+    lines = [f"{cell.change}: {cell.name}: {cell_words(cell)}" for cell in (*worse, *better)]
+    return [f"Since {summary.earlier.run}: {counts}.", *lines]
+
+
+def way_lines(summary: Summary) -> list[str]:
+    """Return the way of a request through the site; nothing if the map does not show it."""
+    if summary.site_map is None:
+        return []
+    names = short_names(list(summary.site_map.running))
+    lines = flow_lines(summary.site_map, names).get(WAY, [])
+    return [WAY, *(f"  {line.text}" for line in lines[:SHOWN_FLOWS])] if lines else []
 
 
 def progress(grid: GridResults) -> str:
@@ -152,7 +216,7 @@ def legend(grid: GridResults) -> Iterator[str]:
             by_reason.setdefault(cell.detail, []).append(cell)
     for reason, cells in by_reason.items():
         columns = listed(list(dict.fromkeys(cell.column for cell in cells)))
-        yield f"Not possible here: {columns} ({reason.removesuffix('.')})."
+        yield f"Left out: {columns}. This cluster refuses such a fault ({reason.removesuffix('.')})."
 
 
 def terminal_text(summary: Summary) -> str:
@@ -160,7 +224,9 @@ def terminal_text(summary: Summary) -> str:
     if not summary.grid.cells:
         return ""
     blocks = [block for table in tables(summary.grid) for block in _blocks(text_rows(table))]
-    return "\n\n".join([title(summary), *blocks, "\n".join(legend(summary.grid))])
+    return "\n\n".join(
+        [title(summary), *blocks, "\n".join([*legend(summary.grid), *explanations(summary.grid)])]
+    )
 
 
 def text_rows(table: GridTable) -> list[list[str]]:

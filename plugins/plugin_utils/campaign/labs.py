@@ -10,9 +10,10 @@ from multiprocessing.connection import wait
 from pathlib import Path
 from typing import Any, Protocol
 
+from ..diagnosis.diagnosis import Remedy
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
-from ..records.site_map import Watch
+from ..records.site_map import SiteMap, Watch
 from ..strategy.outcome import CRASHED, REDEPLOYED, REFUSED, UNHEALTHY, Outcome
 from .episode import CopyLeft, LabUnusable, ScenarioData
 from .lab_process import LabCrashed, LabProcess, OpenLab
@@ -46,6 +47,9 @@ class Job:
     runs_alone: bool = False
     """Whether all other labs must be idle meanwhile."""
     runs_playbooks: bool = False
+    site_map: SiteMap | None = None
+    """What a run without a fault has shown; it helps to explain a failure."""
+    remedy: Remedy | None = None
 
 
 class Work(Protocol):
@@ -86,9 +90,8 @@ class _Slot:
     def start(self, job: Job) -> None:
         self.job = job
         self.has_company = False
-        self.process.call(
-            "run", job.name, job.scenario, job.plant, job.chain, job.exploring, job.heal_from_s, job.watches
-        )
+        how = (job.plant, job.chain, job.exploring, job.heal_from_s, job.watches, job.site_map, job.remedy)
+        self.process.call("run", job.name, job.scenario, *how)
 
 
 class Labs:
@@ -108,6 +111,8 @@ class Labs:
         self._waiting: Job | None = None
         """The job that runs alone as soon as all labs are quiet."""
         self._warned: set[str] = set()
+        self._idle_labs = 0
+        """1 while the user's own cluster gets no jobs."""
 
     def __enter__(self) -> Labs:
         return self
@@ -132,8 +137,12 @@ class Labs:
         except LabCrashed as error:
             raise LabUnusable(str(error), ExitStatus.TESTBED_FAILED) from None
 
-    def carry_out(self, work: Work, interrupted: Callable[[], bool]) -> None:
-        """Run jobs until the work ends; raises LabUnusable if lab 1 is."""
+    def carry_out(self, work: Work, interrupted: Callable[[], bool], in_copies: bool = False) -> None:
+        """Run jobs until the work ends; raises LabUnusable if lab 1 is.
+
+        Work that runs only `in_copies` also ends if no copy can be had.
+        """
+        self._idle_labs = 1 if in_copies else 0
         try:
             self._work(work, interrupted)
         finally:
@@ -143,7 +152,10 @@ class Labs:
     def _work(self, work: Work, interrupted: Callable[[], bool]) -> None:
         while (work.left_s() > 0 or self._is_resting()) and not interrupted():
             wanted = self._adapt(work)
-            working = [slot for _number, slot in sorted(self._slots.items()) if slot.is_ready][:wanted]
+            if wanted <= self._idle_labs:
+                return
+            slots = [slot for number, slot in sorted(self._slots.items()) if number > self._idle_labs]
+            working = [slot for slot in slots if slot.is_ready][: wanted - self._idle_labs]
             self._hand_out(work, working)
             work.show(1 if self._is_resting() else len(working))
             for number in self._await_results():
@@ -222,6 +234,8 @@ class Labs:
         is_paused = self._is_paused()
         is_steady = not is_paused and all(slot.is_ready for slot in self._slots.values())
         wanted = self._room.wanted(len(self._slots), is_steady, work.left_s())
+        if self._idle_labs:
+            wanted = min(max(wanted, self._idle_labs + 1), self._room.most)
         # A new number each time, as a copy that was given up may not be gone.
         while len(self._slots) < wanted and not is_paused:
             self._last_number += 1

@@ -20,14 +20,25 @@ from ..strategy.set_aside import Accepted
 from ..strategy.sweep.sweep_results import SweepResults
 from ..strategy.totals import Totals
 from .beginning import differences
+from .certificates import simplest_of_each_cause
 from .publish import about_finding, publish, report_episode
 from .shard import Shard, find_shards, read_shard
-from .summary import LONGEST_TEXT, MOST_ITEMS, Inherited, Summary, simplest_of_each_cause
+from .summary import LONGEST_TEXT, MOST_ITEMS, Inherited, Summary
 from .words import RECORDS, void_sentence
 
 # The records of a shard may be made so that their report never ends.
 RENDERING_S, RENDERING_BYTES = 120.0, 4 << 30
-ADDED_BY_MERGING = {"seen", "unexplained", "first_s", "is_further", "cells", "file", "secrets"}
+ADDED_BY_MERGING = {
+    "seen",
+    "unexplained",
+    "first_s",
+    "is_further",
+    "cells",
+    "lost",
+    "longest_s",
+    "file",
+    "secrets",
+}
 
 
 def merge(

@@ -6,10 +6,12 @@ from __future__ import annotations
 
 import os
 import shlex
+import shutil
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
+from ..diagnosis.remedies.tasks import file_name, tasks_text
 from ..inputs.validation import InputError
 from ..records.plan import Plan
 from ..records.results import Results
@@ -18,11 +20,12 @@ from ..records.run_state import editing
 from ..report import junit
 from ..report.found_rows import FoundRows, found_rows
 from ..report.map_drawing import BOX_HEIGHT, BOX_WIDTH, draw_map
-from ..report.markdown import MARKS, bullets, plain, rows_table, table, write_summary
+from ..report.markdown import MARKS, bullets, plain, rows_table, table, with_code, write_summary
 from ..report.page import AboutFinding, environment, write_report
 from ..report.words import VERDICT_WORDS, took
 from ..strategy.outcome import title_of
 from . import grid_words, words
+from .cause_words import FIXES, diagnosis_rows, offered_remedy, problem_title
 from .finding_file import write_finding
 from .summary import Certificate, Summary, slug
 from .words import RECORDS
@@ -36,6 +39,7 @@ def publish(
     for finding in (each for each in summary.findings if each.rate.failed):
         write_finding(finding, summary, folder, findings_dir)
     summary.write(folder)
+    _write_fixes(summary, folder / FIXES)
     for finding in summary.findings:
         finding.found_rows = _rows_of(finding, folder / RECORDS / finding.records)
     place = os.path.relpath(folder)
@@ -52,6 +56,14 @@ def publish(
         "report": str(folder / "report.html"),
         "testbed_exit": int(summary.status),
     }
+
+
+def _write_fixes(summary: Summary, folder: Path) -> None:
+    """Write the tasks of each remedy that has held, and of no other."""
+    shutil.rmtree(folder, ignore_errors=True)
+    for remedy in filter(None, map(offered_remedy, summary.findings)):
+        folder.mkdir(exist_ok=True)
+        write_text(folder / file_name(remedy), tasks_text(remedy))
 
 
 def _rows_of(finding: Certificate, records: Path) -> FoundRows | None:
@@ -74,8 +86,12 @@ def report_episodes(folder: Path, summary: Summary) -> None:
 def about_finding(records: Path, summary: Summary) -> AboutFinding | None:
     """Return what a campaign knows about the finding that an episode shows, if there is one."""
     for finding in (each for each in summary.findings if each.records == records.name):
-        title, rows = title_of(finding.kind), list(words.proof_rows(finding, summary))
-        return AboutFinding(finding.kind, title, words.finding_headline(finding), rows, finding.leads)
+        rows = [
+            *diagnosis_rows(finding, os.path.relpath(records.parent.parent)),
+            *words.proof_rows(finding, summary),
+        ]
+        headline = words.finding_headline(finding)
+        return AboutFinding(finding.kind, title_of(finding.kind), headline, rows, finding.leads)
     return None
 
 
@@ -94,9 +110,16 @@ def page(summary: Summary, folder: Path) -> str:
     template = environment().get_template("campaign.html.j2")
     return template.render(
         summary=summary, folder=os.path.relpath(folder), reports=reports, words=words, slug=slug, took=took,
-        verdict=VERDICT_WORDS[summary.verdict], grid_words=grid_words,
+        verdict=VERDICT_WORDS[summary.verdict], grid_words=grid_words, problem_title=problem_title,
+        fix_texts=_fix_texts(summary),
         drawing=draw_map(summary.site_map) if summary.site_map else None, box_size=(BOX_WIDTH, BOX_HEIGHT),
     )  # fmt: skip
+
+
+def _fix_texts(summary: Summary) -> dict[str, str]:
+    """Return the tasks of each remedy that has held, by the name of its finding."""
+    remedies = {finding.name: offered_remedy(finding) for finding in summary.findings}
+    return {name: tasks_text(remedy) for name, remedy in remedies.items() if remedy}
 
 
 def junit_xml(summary: Summary, folder: str) -> str:
@@ -114,26 +137,39 @@ def junit_xml(summary: Summary, folder: str) -> str:
 
 def markdown(summary: Summary, folder: str) -> str:
     """Return the results for the page of a CI job."""
-    return "\n\n".join(_paragraphs(summary, folder)) + "\n"
+    return "\n\n".join(filter(None, _paragraphs(summary, folder))) + "\n"
 
 
 def _paragraphs(summary: Summary, folder: str) -> Iterator[str]:
     mark = MARKS[summary.verdict].split()[0]
     yield f"## {mark} {VERDICT_WORDS[summary.verdict]}: {summary.command} of {plain(summary.title)}"
+    if changes := grid_words.comparison(summary):
+        yield f"**{plain(changes[0])}**"
+        yield bullets(changes[1:])
     yield f"**{plain(words.sentence(summary))}**"
+    if summary.is_grid:
+        yield from _finding_paragraphs(summary, folder)
     if summary.grid.cells:
         yield f"### {plain(grid_words.title(summary))}"
         for head, *rows in map(grid_words.text_rows, grid_words.tables(summary.grid)):
             yield table([plain(column) for column in head], rows)
-        yield bullets(list(grid_words.legend(summary.grid)))
+        yield bullets([*grid_words.legend(summary.grid), *grid_words.explanations(summary.grid)])
     yield bullets([*words.progress(summary), *words.remarks(summary), *words.notes(summary)])
+    if excuses := words.excuses(summary):
+        yield f"<details><summary>{excuses[0]}</summary>\n\n{bullets(excuses[1:])}\n\n</details>"
     if summary.hangs:
         yield "### Hangs"
         yield bullets([f"{each.plan}: {each.reason} {each.advice}" for each in summary.hangs])
-    for finding in summary.findings:
-        yield f"### {plain(finding.title)}"
+    if not summary.is_grid:
+        yield from _finding_paragraphs(summary, folder)
+
+
+def _finding_paragraphs(summary: Summary, folder: str) -> Iterator[str]:
+    for finding in words.in_order(summary):
+        yield f"### {plain(problem_title(finding) if summary.is_grid else finding.title)}"
+        if not summary.is_grid:
+            yield with_code(finding.headline if finding.found_rows else finding.sentence)
         if finding.found_rows:
-            yield f"{plain(finding.headline)}\n\n{rows_table(finding.found_rows)}"
-        else:
-            yield plain(finding.sentence)
-        yield bullets([f"{label}: {text}" for label, text in words.rows(finding, summary, folder)])
+            yield rows_table(finding.found_rows)
+        rows = words.rows(finding, summary, folder)
+        yield bullets([f"{label}: {text}" if label else text for label, text in rows])

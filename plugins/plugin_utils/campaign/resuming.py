@@ -63,7 +63,7 @@ def resumed(
     if (budget_s := budget_s or earlier.budget_s) <= earlier.spent_s and not has_work:
         allowed = f"more than the {duration(round(earlier.spent_s))} that {earlier.run} has used"
         raise InputError([f"budget: given {duration(budget_s)}; allowed: {allowed}"])
-    limits = {"budget_s": budget_s, "min_episodes": min_episodes}
+    limits = {"budget_s": budget_s, "min_episodes": min_episodes, "earlier": fresh.earlier or earlier.earlier}
     if is_own:
         kept = {"variants": earlier.variants, "inherited": earlier.inherited}
         return fresh.model_copy(update=limits | kept)

@@ -21,6 +21,7 @@ from ..strategy.durations import sample_plan
 from ..strategy.episode_scenario import scenario_of
 from ..strategy.findings.short_waits import after_short_wait
 from ..strategy.first_start import synced_first
+from ..strategy.grid.grid_results import GridResults
 from ..strategy.opening import promised_variants
 from ..strategy.outcome import Outcome, as_failure, finding_name
 from ..strategy.plan_words import plan_words
@@ -32,10 +33,11 @@ from ..strategy.trial import Episode
 from . import compared_runs, journal, resuming, words
 from .activity import activity
 from .cell_certificates import cell_certificates
+from .certificates import certificates, open_hangs
 from .episode import LabUnusable
 from .labs import Job, Labs
 from .live import Live
-from .summary import MOST_ITEMS, Summary, certificates, open_hangs
+from .summary import MOST_ITEMS, Summary
 
 # Violations are planted in the first passing episodes, and then in every so many.
 PLANT_FIRST, PLANT_EVERY = 2, 25
@@ -84,7 +86,7 @@ class Search:
     def _save(self) -> None:
         """Write the summary, so that even a search that is killed can be merged."""
         self._summary.spent_s = self._spent_s()
-        self._summary.grid = self._campaign.whole_grid
+        self._summary.grid = self._grid()
         self._summary.site_map = self._campaign.space.services.site_map
         of_cells = cell_certificates(self._campaign, self._summary.grid)
         self._summary.findings = certificates(self._campaign, self._summary.inherited.findings, of_cells)
@@ -97,6 +99,9 @@ class Search:
         self._summary.timing = self._campaign.space.timing
         self._summary.sweep = self._campaign.sweep.results
         self._summary.write(self._folder)
+
+    def _grid(self) -> GridResults:
+        return self._campaign.whole_grid
 
     def _begin(self) -> None:
         space, summary = self._campaign.space, self._summary
@@ -182,6 +187,7 @@ class Search:
             heal_from_s=episode.heal_from_s,
             watches=episode.watches,
             runs_alone=episode.runs_alone,
+            site_map=campaign.space.services.site_map,
             runs_playbooks=any(
                 redeploys(campaign.space.choices[fault.variant].variant) for fault in episode.plan.faults
             ),

@@ -8,15 +8,15 @@ import hashlib
 import json
 import re
 import shlex
-from collections.abc import Iterable
 from pathlib import Path
-from typing import Annotated, Any, Literal, NamedTuple
+from typing import Annotated, Any, Literal
 
 from pydantic import AfterValidator, BaseModel, Field, ValidationError, model_validator
 
 from ...module_utils.mistake import Mistake
 from ...module_utils.record_format import CAMPAIGN_FORMAT, require_known_format
 from ...module_utils.values import quoted
+from ..diagnosis.diagnosis import Diagnosis, TriedFix
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..inputs.validation import InputError, problems_of
@@ -25,24 +25,18 @@ from ..records.results import Verdict
 from ..records.run_records import write_json
 from ..records.site_map import SiteMap
 from ..report.found_rows import FoundRows
-from ..strategy.campaign import Campaign
 from ..strategy.coverage import MOST_MIN_EPISODES, variants_needed
-from ..strategy.episode_scenario import stretch_of
 from ..strategy.fault_plan import FaultPlan
 from ..strategy.findings.cause import Hit
-from ..strategy.findings.failure_kind import FailureKind
-from ..strategy.findings.finding import Finding
 from ..strategy.findings.leads import Leads
 from ..strategy.findings.statistics import ALPHA, Tally, chance_of_gap
+from ..strategy.grid.changes import EarlierGrid
 from ..strategy.grid.grid_results import CellResult, GridResults
 from ..strategy.grid.selection import Selection
 from ..strategy.hangs import Hang
-from ..strategy.limits import MOST, Amount, Count
-from ..strategy.loads import load_words
+from ..strategy.limits import Amount, Count
 from ..strategy.outcome import as_failure, finding_name, title_of
-from ..strategy.plan_words import fault_words, has_length, plan_words
 from ..strategy.set_aside import Accepted, Suspect
-from ..strategy.space import Space
 from ..strategy.sweep.sweep_results import SweepResults
 from ..strategy.timing import Timing
 from ..strategy.totals import Totals
@@ -151,6 +145,11 @@ class Certificate(BaseModel):
     """The folder with a run that shows it; empty if the resets of a twin have shown it."""
     cells: Annotated[list[str], Field(max_length=MOST_ITEMS)] = []
     """The cells that show it, if it is a finding of `testbed grid`."""
+    lost: Count = 0
+    longest_s: Amount = 0.0
+    """The most lost writes and the longest outage of these cells."""
+    diagnosis: Diagnosis | None = None
+    fix: TriedFix | None = None
     leads: Leads | None = None
     file: str = ""
     secrets: list[str] = []
@@ -181,7 +180,14 @@ class Certificate(BaseModel):
         return f"{title} ({self._cause_words})" if self.is_of_check and self.is_further else title
 
     @property
+    def named_cause(self) -> str:
+        """The cause that the facts of its cells name; empty if they name none, or it has no cells."""
+        return self.diagnosis.cause if self.diagnosis and self.cells else ""
+
+    @property
     def _cause_words(self) -> str:
+        if self.named_cause:
+            return self.named_cause
         types = dict.fromkeys(hit.type for hit in self.cause or ())
         services = dict.fromkeys(hit.service for hit in self.cause or ())
         return " ".join([*types, *services]) or "no fault"
@@ -246,6 +252,9 @@ class Summary(BaseModel):
     grid: GridResults = GridResults()
     site_map: SiteMap | None = None
     selection: Selection = Selection()
+    earlier: EarlierGrid | None = None
+    """What a grid is compared with."""
+    fails_only_if_worse: bool = False
     longest_outage_s: Amount | None = None
     promised: Annotated[list[str], Field(max_length=MOST_ITEMS)] = []
     """The variants under which a pass must have judged that promise."""
@@ -335,25 +344,43 @@ class Summary(BaseModel):
         """Any finding fails it; it passes if it ran to its end, tried enough, and left no doubt."""
         if self.findings:
             return "fail"
+        return "unknown" if self._leaves_doubt else "pass"
+
+    @property
+    def _leaves_doubt(self) -> bool:
         is_open = self.ended_early or self.hangs or self.is_mostly_void or self.is_short or self.unseen
-        return "unknown" if is_open or self.has_undecided_failure else "pass"
+        return bool(is_open) or self.has_undecided_failure
+
+    @property
+    def tolerates_findings(self) -> bool:
+        """Whether only a worse cell may fail the command, and all its findings are in cells that are not."""
+        is_worse = any(cell.has_failed and cell.change == "worse" for cell in self.grid.cells)
+        are_of_cells = all(finding.cells for finding in self.findings)
+        return self.fails_only_if_worse and self.earlier is not None and are_of_cells and not is_worse
 
     @property
     def status(self) -> ExitStatus:
         """The exit status."""
-        return {"pass": ExitStatus.PASS, "fail": ExitStatus.VERDICT_FAIL}.get(self.verdict, self.early_status)
+        if self.findings and not self.tolerates_findings:
+            return ExitStatus.VERDICT_FAIL
+        return self.early_status if self._leaves_doubt else ExitStatus.PASS
 
     @classmethod
     def read(cls, folder: Path) -> Summary:
+        """Read the file in the folder of a campaign; raises InputError."""
+        return cls.read_file(folder / NAME)
+
+    @classmethod
+    def read_file(cls, path: Path) -> Summary:
         """Read the file of a campaign, with each text on one printable line; raises InputError."""
         try:
-            data = json.loads((folder / NAME).read_bytes())
+            data = json.loads(path.read_bytes())
             require_known_format(data, NAME, CAMPAIGN_FORMAT)
             return cls.model_validate(_as_printable(data))
         except ValidationError as error:
-            raise InputError([f"{folder / NAME}: {problems_of(cls, error)[0]}"]) from None
+            raise InputError([f"{path}: {problems_of(cls, error)[0]}"]) from None
         except (OSError, ValueError, RecursionError) as error:
-            raise InputError([f"{folder / NAME}: cannot be read: {error}"]) from None
+            raise InputError([f"{path}: cannot be read: {error}"]) from None
 
     def write(self, folder: Path) -> None:
         """Write the file of a campaign."""
@@ -367,101 +394,3 @@ def _as_printable(data: Any) -> Any:
     if isinstance(data, list):
         return [_as_printable(each) for each in data]
     return printable(data, LONGEST_TEXT) if isinstance(data, str) else data
-
-
-def simplest_of_each_cause(findings: Iterable[Certificate]) -> list[Certificate]:
-    """Return the best finding of each kind and cause."""
-    by_kind: dict[str, list[Certificate]] = {}
-    for finding in findings:
-        by_kind.setdefault(finding.kind, []).append(finding)
-    simplest = [
-        _simplest(alike, is_further=place > 0)
-        for of_kind in by_kind.values()
-        for place, alike in enumerate(_by_cause(of_kind))
-    ]
-    return simplest[:MOST_ITEMS]
-
-
-def _by_cause(findings: list[Certificate]) -> list[list[Certificate]]:
-    """Group the findings of one kind. Those whose cause is not known join the first group."""
-    first_cause = next((finding.cause for finding in findings if finding.cause is not None), ())
-    groups: dict[tuple[Hit, ...], list[Certificate]] = {}
-    for finding in findings:
-        groups.setdefault(first_cause if finding.cause is None else finding.cause, []).append(finding)
-    return list(groups.values())
-
-
-class _CertificateRank(NamedTuple):
-    """How little a finding shows; the lowest rank is the best."""
-
-    never_failed_again: bool
-    is_incomplete: bool
-    fault_count: int
-
-
-def _rank_of(finding: Certificate) -> _CertificateRank:
-    return _CertificateRank(
-        never_failed_again=not finding.rate.failed,
-        is_incomplete=not finding.is_complete,
-        fault_count=len(finding.faults),
-    )
-
-
-def _simplest(alike: list[Certificate], is_further: bool) -> Certificate:
-    """Return the best of some findings. Choosing by the rate would make its certificate too good."""
-    best = min(alike, key=_rank_of)
-    together = {
-        "seen": min(sum(finding.seen for finding in alike), MOST),
-        "unexplained": min(sum(finding.unexplained for finding in alike), MOST),
-        "first_s": min(finding.first_s for finding in alike),
-        "is_further": is_further,
-        "cells": list(dict.fromkeys(cell for finding in alike for cell in finding.cells))[:MOST_ITEMS],
-    }
-    return best.model_copy(update=together)
-
-
-def certificates(
-    campaign: Campaign, inherited: Iterable[Certificate] = (), of_cells: Iterable[Certificate] = ()
-) -> list[Certificate]:
-    """Return the findings so far, with those of another release and those of a grid's cells."""
-    findings = [
-        _certificate(finding, failure, campaign.space)
-        for failure in campaign.failures.values()
-        for finding in failure.reported
-    ]
-    findings += of_cells
-    seen_again = dict(campaign.inherited.seen_again)
-    for finding in inherited:
-        findings.append(finding.model_copy(update={"seen": finding.seen + seen_again.pop(finding.kind, 0)}))
-    return simplest_of_each_cause(findings)
-
-
-def open_hangs(campaign: Campaign, inherited: Iterable[OpenHang] = ()) -> list[OpenHang]:
-    """Return the hangs that prevent a pass."""
-    own = (
-        OpenHang(**dict(hang), plan=plan_words(plan, campaign.space), records=hang_records_name(plan))
-        for plan, hang in campaign.hangs.open.items()
-    )
-    return [*inherited, *own][:MOST_ITEMS]
-
-
-def _certificate(finding: Finding, failure: FailureKind, space: Space) -> Certificate:
-    plan, (origin, replayed) = finding.plan, finding.origin
-    faults = [
-        CertifiedFault(
-            id=fault.id, words=fault_words(fault, space), at_s=fault.at_ms / 1000, for_s=fault.for_ms / 1000,
-            has_length=has_length(fault, space), without=finding.certified(fault.number),
-        )
-        for fault in plan.faults
-    ]  # fmt: skip
-    return Certificate(
-        kind=finding.kind, **finding.descriptions[plan]._asdict(), first_s=finding.first_s,
-        seen=failure.times_seen(finding), unexplained=failure.unexplained if finding.is_first else 0,
-        cause=None if finding.cause is None else tuple(sorted(finding.cause)),
-        retried=finding.confirming.total, drawn_faults=len(origin.faults), chained=finding.chained,
-        replayed=replayed, load=load_words(plan.load, space.subject),
-        is_shrunk=finding.is_shrunk, is_complete=not finding.wants_runs,
-        duration_s=plan.duration_ms / 1000, faults=faults, rate=finding.certified(),
-        default_timers=finding.at_default_timers, stretch=stretch_of(plan, space),
-        records=records_name(finding.kind, plan),
-    )  # fmt: skip

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import math
 import shlex
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from ...module_utils.checks.sighting import SOMETIMES
 from ...module_utils.words import counted, listed
@@ -18,16 +18,17 @@ from ..report.words import caught, took
 from ..strategy.coverage import FREE_EPISODES, MOST_ATTEMPTS, minutes_needed, variants_needed
 from ..strategy.findings.statistics import Tally, rate_ruled_out
 from ..strategy.grid.grid_results import CellResult, CellState
-from ..strategy.outcome import as_failure
+from ..strategy.outcome import EXCUSED, as_failure
 from ..strategy.profile import APPLICATION_GRID_SHARE
 from . import grid_words
+from .cause_words import Row, diagnosis_rows, problem_title, worst_first
 from .summary import Certificate, CertifiedFault, OpenHang, Summary
 
 RECORDS = "records"
 SHOWN_HANGS = 5
 SHOWN_CELLS = 5
 UNKNOWN_NEEDS = "Which faults this needs is not known"
-Row = tuple[str, str]
+SHOWN_TITLES = 4
 
 
 def headline(summary: Summary) -> str:
@@ -86,6 +87,8 @@ def void_words(summary: Summary) -> str:
 def sentence(summary: Summary) -> str:
     """Return the verdict's reason."""
     totals = summary.totals
+    if summary.findings and summary.is_grid:
+        return _to_fix_sentence(summary)
     if summary.findings:
         titles = [finding.title for finding in summary.findings]
         if any(finding.is_of_check for finding in summary.findings):
@@ -102,7 +105,8 @@ def sentence(summary: Summary) -> str:
     if summary.hangs:
         return f"The system hung in {counted(len(summary.hangs), 'plan')}, and a second wait decided nothing."
     if summary.has_undecided_failure:
-        return "An episode failed, and further runs have neither confirmed nor explained that."
+        one = "A run" if summary.is_grid else "An episode"
+        return f"{one} failed, and further runs have neither confirmed nor explained that."
     if summary.is_grid and summary.missing_cells:
         return f"No answer in {_cell_names(summary.missing_cells)}."
     if summary.is_grid and summary.grid.is_shallow:
@@ -110,10 +114,17 @@ def sentence(summary: Summary) -> str:
     if summary.grid.lack:
         return summary.grid.lack
     if not totals.searched:
-        return "The budget ended before the first episode did."
+        return "No run has ended." if summary.is_grid else "The budget ended before the first episode did."
     if summary.unseen and not (summary.is_mostly_void or summary.is_short):
         return _unseen_sentence(summary)
     return void_sentence(summary) if summary.is_mostly_void else _short_sentence(summary)
+
+
+def _to_fix_sentence(summary: Summary) -> str:
+    titles = [problem_title(finding) for finding in worst_first(summary.findings)]
+    more = [f"{len(titles) - SHOWN_TITLES} more"] if len(titles) > SHOWN_TITLES else []
+    sentence = f"{counted(len(titles), 'thing')} to fix: {'; '.join([*titles[:SHOWN_TITLES], *more])}."
+    return f"{sentence} No broken cell has become worse." if summary.tolerates_findings else sentence
 
 
 def _grid_pass_sentence(summary: Summary) -> str:
@@ -182,6 +193,25 @@ def hang_text(hang: OpenHang, folder: str) -> str:
     return "\n".join(lines)
 
 
+def _is_folded(topic: str, summary: Summary) -> bool:
+    return summary.is_grid and topic.startswith(EXCUSED)
+
+
+def _counted_remarks(summary: Summary, topics: Collection[str]) -> Iterator[str]:
+    totals = summary.totals
+    for topic, count in totals.remarks.most_common():
+        if topic in topics:
+            runs = counted(count, "run" if summary.is_grid else "episode")
+            yield f"{topic} in {runs}, such as: {totals.remark_examples.get(topic, '')}"
+
+
+def excuses(summary: Summary) -> list[str]:
+    """Return one line on the excuses of a grid, and then those that it stands for; nothing without any."""
+    topics = [topic for topic in summary.totals.remarks if _is_folded(topic, summary)]
+    line = f"{counted(len(topics), 'kind')} of symptom did not count, as a fault explains them."
+    return [line, *_counted_remarks(summary, topics)] if topics else []
+
+
 def remarks(summary: Summary) -> Iterator[str]:
     """Yield why a campaign with findings ended early, or what one without any is worth."""
     totals = summary.totals
@@ -190,8 +220,9 @@ def remarks(summary: Summary) -> Iterator[str]:
     yield from (line for line in summary.grid.reach if line != sentence(summary))
     yield from (suspect.words for suspect in summary.suspects)
     yield from (entry.words for entry in summary.accepted)
-    for topic, count in totals.remarks.most_common():
-        yield f"{topic} in {counted(count, 'episode')}, such as: {totals.remark_examples.get(topic, '')}"
+    yield from _counted_remarks(
+        summary, [topic for topic in totals.remarks if not _is_folded(topic, summary)]
+    )
     if not summary.checks_data:
         yield NO_DATA
     if summary.findings:
@@ -220,11 +251,12 @@ def remarks(summary: Summary) -> Iterator[str]:
         )
         if untried := [*summary.untried, *(each for each in summary.workloads if not totals.workloads[each])]:
             yield f"Not in any judged episode: {', '.join(untried)}."
-        if unhit := [
-            name for each in (totals.services, totals.connections) for name in each if not each[name]
-        ]:
-            yield f"No fault of their own hit: {'; '.join(unhit)}."
-        yield from filter(None, [summary.not_drawn])
+        if unhit := [name for name, count in totals.services.items() if not count]:
+            yield f"These services had no fault of their own: {'; '.join(unhit)}."
+        if uncut := [name for name, count in totals.connections.items() if not count]:
+            yield f"These connections were never cut: {'; '.join(uncut)}."
+        if summary.not_drawn:
+            yield f"Apart from the grid: {summary.not_drawn}" if summary.grid.cells else summary.not_drawn
         if summary.grid.gap and not summary.grid.cells:  # a grid has it in its legend
             yield summary.grid.gap
         yield from summary.sweep.gaps()
@@ -281,8 +313,13 @@ def plan_words(finding: Certificate) -> str:
 
 def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
     """Yield what is known about a finding; `folder` is the campaign's."""
+    if finding.cells and summary.is_grid:
+        yield "cells" if len(finding.cells) > 1 else "cell", _some_cells(finding.cells)
     if finding.found and not finding.found_rows:
         yield "found", finding.found
+    if summary.is_grid and not (finding.diagnosis and finding.diagnosis.why):
+        yield "why", finding.headline if finding.is_of_check else finding.sentence
+    yield from diagnosis_rows(finding, folder)
     yield from proof_rows(finding, summary)
     if (leads := finding.leads) and leads.is_clear:
         without = ", which lack a fault" * (not leads.is_same_plan)
@@ -294,6 +331,11 @@ def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
     file = finding.file or f"{folder}/{RECORDS}/{finding.records}/scenario.yml"
     yield "run it", f"testbed run {shlex.quote(file)} {summary.inventory}".strip()
     yield "read it", f"{folder}/{RECORDS}/{finding.records}/report.html"
+
+
+def _some_cells(cells: Sequence[str]) -> str:
+    more = [f"{len(cells) - SHOWN_CELLS} more"] if len(cells) > SHOWN_CELLS + 1 else []
+    return "; ".join([*cells[:SHOWN_CELLS], *more] if more else cells)
 
 
 def finding_headline(finding: Certificate) -> str:
@@ -349,13 +391,14 @@ def proof_rows(finding: Certificate, summary: Summary) -> Iterator[Row]:
 
 
 def _cell_rows(finding: Certificate, summary: Summary) -> Iterator[Row]:
-    """Yield the cells of a grid's finding, its faults, and how often it came back."""
-    if finding.cells:
-        yield "cells" if len(finding.cells) > 1 else "cell", "; ".join(finding.cells)
+    """Yield how often a grid's finding came back, and its faults unless its cells name them."""
     if not finding.records:
         yield "seen", f"in {counted(finding.seen, 'reset')}"
         return
-    yield "fault", plan_words(finding) + ("" if finding.cause or not finding.faults else "; not its cause")
+    if finding.faults and not finding.cause:
+        yield "fault", f"{plan_words(finding)}; not its cause"
+    elif not finding.cells:
+        yield "fault", plan_words(finding)
     fresh = finding.rate if finding.rate.runs else finding.retried
     runs = f"in {fresh.failed} of {counted(fresh.runs, 'run')}"
     if summary.resets_system:
@@ -381,20 +424,31 @@ def finding_text(finding: Certificate, summary: Summary, folder: str) -> str:
     table = finding.found_rows.lines() if finding.found_rows else []
     found = [("" if place else "found", line) for place, line in enumerate(table)]
     lines = (f"  {label:<10}{text}" for label, text in (*found, *rows(finding, summary, folder)))
-    return "\n".join([f"{finding.title}{separator}{_what(finding)}", *lines])
+    head = f"✗ {problem_title(finding)}" if summary.is_grid else f"{finding.title}{separator}{_what(finding)}"
+    return "\n".join([head, *lines])
+
+
+def in_order(summary: Summary) -> list[Certificate]:
+    """Return the findings of a grid with the worst first, and those of a search as they were found."""
+    return worst_first(summary.findings) if summary.is_grid else summary.findings
 
 
 def terminal_text(summary: Summary, folder: str) -> str:
     """Return the results for a terminal."""
     verdict = f"{summary.scenario}  seed {summary.seed}  verdict {summary.verdict.upper()}"
+    findings = [finding_text(finding, summary, folder) for finding in in_order(summary)]
+    grid = grid_words.terminal_text(summary)
+    counts = "\n".join(progress(summary))
+    main = [grid, counts, *findings]
+    if summary.is_grid:
+        changes = "\n  ".join(grid_words.comparison(summary))
+        main = [*findings, changes, grid, "\n".join(grid_words.way_lines(summary)), counts]
+    passed = [sentence(summary)] if summary.verdict == "pass" else []
+    excused = [f"{line} The report lists them." for line in excuses(summary)[:1]]
     parts = [
-        grid_words.terminal_text(summary),
-        "\n".join(progress(summary)),
-        *(finding_text(each, summary, folder) for each in summary.findings),
+        *main,
         *(hang_text(each, folder) for each in summary.hangs[:SHOWN_HANGS]),
-        "\n".join(
-            [*[sentence(summary)] * (summary.verdict == "pass"), *remarks(summary), *inherited(summary)]
-        ),
+        "\n".join([*passed, *remarks(summary), *excused, *inherited(summary)]),
         "\n".join([verdict, *guide_lines(summary.verdict), f"report  {folder}/report.html"]),
     ]
     return "\n\n".join(filter(None, parts))

@@ -23,15 +23,20 @@ MAX_READ_BYTES = 2**20
 
 def repository_checksum(folder: Path, twin: Twin, own_paths: Collection[Path]) -> str:
     """Return the checksum of what a deployment depends on, without the testbed's own files and folders."""
-    skipped = {*own_paths, *(folder / name for name in OWN_FOLDERS)}
     digest = sha256(repr([twin.inventories, twin.playbooks, twin.arguments, twin.ansible_playbook]).encode())
+    for path in source_files(folder, twin, own_paths):
+        digest.update(os.fsencode(os.path.relpath(path, folder)) + sha256(_content(path)).digest())
+    return digest.hexdigest()
+
+
+def source_files(folder: Path, twin: Twin, own_paths: Collection[Path] = ()) -> list[Path]:
+    """Return the files of a repository that a deployment may read."""
+    skipped = {*own_paths, *(folder / name for name in OWN_FOLDERS)}
     paths = {path for path in _files(folder, skipped) if _is_source(path.relative_to(folder))}
     for name in (*twin.inventories, *twin.playbooks):
         named = folder / name
         paths.update(_files(named, skipped) if named.is_dir() else [named])
-    for path in sorted(paths - skipped):
-        digest.update(os.fsencode(os.path.relpath(path, folder)) + sha256(_content(path)).digest())
-    return digest.hexdigest()
+    return sorted(paths - skipped)
 
 
 def _files(top: Path, skipped: Collection[Path]) -> Iterator[Path]:

@@ -1,17 +1,17 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Keep passwords and tokens among a client's settings out of the terminal and the report."""
+"""Keep passwords and tokens, in settings and in log lines, out of the terminal and the report."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 import yaml
 
 from ...module_utils.load.client_variables import HIDDEN as HIDDEN
-from ...module_utils.load.client_variables import without_values
+from ...module_utils.load.client_variables import SHORTEST_SECRET, without_values
 from .text import TabLoader
 
 _OPTIONS = ("workload", "clients", "options")
@@ -57,6 +57,21 @@ _IN_ADDRESS = re.compile(
 )
 
 
+_known: list[re.Pattern[str]] = []
+"""What `hide_everywhere` was given, as at most one expression."""
+
+
+def hide_everywhere(values: Collection[str]) -> None:
+    """Keep some values out of all log lines that this process shows from now on."""
+    hidden = sorted({value for value in values if len(value) >= SHORTEST_SECRET}, key=len, reverse=True)
+    _known[:] = [re.compile("|".join(map(re.escape, hidden)))] if hidden else []
+
+
+def _without_known(text: str) -> str:
+    text = without_values(text)
+    return _known[0].sub(HIDDEN, text) if _known else text
+
+
 def is_secret(name: object, value: object = "") -> bool:
     """Whether the name or the form of a setting suggests a secret."""
     is_long = isinstance(value, str) and _LONG_WORD.match(value)
@@ -79,8 +94,8 @@ def without_secrets(value: Any, name: object = "") -> Any:
 
 
 def text_without_secrets(text: str) -> str:
-    """Return a log line or a command without the client's variables and whatever is marked as a secret."""
-    text = without_values(text)
+    """Return a log line or a command without the known secrets and whatever is marked as one."""
+    text = _without_known(text)
     if not _HINT.search(text.lower()):
         return text
     return _IN_TEXT.sub(rf"\g<start>\g<quote>{HIDDEN}\g<quote>", _IN_ADDRESS.sub(rf"\1\2\3{HIDDEN}", text))
@@ -88,7 +103,7 @@ def text_without_secrets(text: str) -> str:
 
 def start_without_secrets(text: str, length: int) -> str:
     """Return the start of `text_without_secrets`, if possible without searching the rest of a long text."""
-    start = without_values(text)[: length + _LATEST_HINT]
+    start = _without_known(text)[: length + _LATEST_HINT]
     return (text_without_secrets(text) if _HINT.search(start.lower()) else start)[:length]
 
 

@@ -37,7 +37,7 @@ def find_outages(plan: Plan, columns: Columns, faults: Sequence[JudgedFault]) ->
     Each of a system's own loads is judged by itself, and so are its new and its kept connections.
     """
     counted = _counted(plan, columns, faults)
-    shares = _shares_of_load(plan)
+    shares = shares_of_load(plan)
     if len(shares) < 2:
         return _outages_of(requests_of(plan, columns, counted), plan, faults)
     found = []
@@ -50,7 +50,7 @@ def find_outages(plan: Plan, columns: Columns, faults: Sequence[JudgedFault]) ->
     return Outages(sorted(found, key=lambda outage: outage.from_s))
 
 
-def _shares_of_load(plan: Plan) -> dict[str, str]:
+def shares_of_load(plan: Plan) -> dict[str, str]:
     """Return what the user calls each share of the URL loads, by the name of its client in the history."""
     shares = {}
     for part in plan.load:

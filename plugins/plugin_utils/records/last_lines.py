@@ -12,6 +12,7 @@ from pathlib import Path
 
 from ...module_utils.paths import UNIT_PREFIX
 from ..inputs.printable import printable
+from ..inputs.secrets import text_without_secrets
 from .log_message import message_first
 
 MOST_FILES, LINES_OF_FILE, LONGEST_TEXT = 3, 4, 300
@@ -26,7 +27,12 @@ def last_lines(logs: Path) -> list[str]:
     """Return the ends of a node's logs: its log files, then its journals without systemd's own lines."""
     files = [path for path in sorted(logs.rglob("*")) if path.is_file() and UNIT_PREFIX not in path.name]
     ends = filter(None, map(_end, sorted(files, key=_is_journal)))
-    return [printable(message_first(line), LONGEST_TEXT) for end in list(ends)[-MOST_FILES:] for line in end]
+    return [quotable(line) for end in list(ends)[-MOST_FILES:] for line in end]
+
+
+def quotable(line: str) -> str:
+    """Return a log line as a verdict may quote it: readable, short, and without secrets."""
+    return printable(message_first(text_without_secrets(line)), LONGEST_TEXT)
 
 
 def own_text(line: str) -> str:

@@ -80,6 +80,13 @@ class Logs:
         blocks = (block for block, _summary, _text in self._blocks() if not nodes or block.node in nodes)
         return map(_readable, sorted(chain.from_iterable(map(self._read, blocks)), key=_AT_S))
 
+    def of_unit(self, node: str, unit: str) -> Iterator[LogLine]:
+        """Yield the lines in the journal of one unit, in its order."""
+        path = self._top / node / f"{unit}.log"
+        with contextlib.suppress(OSError):
+            for block, _summary, _text in self._of_file(path):
+                yield from map(_readable, self._read(block))
+
     def nearest(
         self, distance: Callable[[float], float], is_wanted: Callable[[str], bool] = bool
     ) -> list[LogLine]:

@@ -8,10 +8,10 @@ from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
 from ...module_utils.oci.installed import UNIT as CONTAINER_UNIT
+from ..records.short_names import short_names
 from ..records.site_map import End, Flow, SiteMap
 from ..site_map.building import is_unix
 from ..site_map.words import LOAD, OUTSIDE, Line, flow_lines, program_words
-from .short_names import short_names
 
 MAX_BOXES = 80
 """A larger site gets only the table of its flows."""

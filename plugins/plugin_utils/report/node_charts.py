@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from ..records.results import Results
+from ..records.short_names import short_names
 from .figure import (
     BLUE,
     BROWN,
@@ -26,7 +27,6 @@ from .figure import (
 )
 from .lanes import FINISHED, Span, tracks
 from .refusals import REFUSES
-from .short_names import short_names
 
 STATES = {
     "up": GREEN, "not healthy": RED, "silent": GREY, "leader": GOLD, "partitioned": PURPLE, "down": SLATE,

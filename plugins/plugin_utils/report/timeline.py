@@ -15,7 +15,7 @@ from ..records.plan import Plan
 from ..records.plan_criteria import PlannedAbort
 from ..records.plan_faults import PlannedFault
 from ..records.plan_load import PlannedLoad
-from .short_names import short_names
+from ..records.short_names import short_names
 from .words import Settings, settings_words
 
 WIDTH = 100

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from itertools import combinations
 
 from ..records.plan import Plan, PlannedTopology
-from .short_names import short_names
+from ..records.short_names import short_names
 
 Place = tuple[float, float]
 

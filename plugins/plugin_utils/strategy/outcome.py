@@ -10,12 +10,15 @@ from typing import NamedTuple
 
 from pydantic import BaseModel
 
+from ..diagnosis.diagnosis import Diagnosis
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..judge.excuses.starvation import STARVED_MACHINE
 from ..judge.faults import may_not_have_ended
+from ..judge.holdings import overlaps, unexplained
 from ..judge.machine import cannot_carry, starvation_words
 from ..judge.outages import longest
+from ..judge.rules.floating_addresses import WORTH_A_NOTE_S
 from ..records.anomaly_kinds import KINDS
 from ..records.detection import Detection
 from ..records.judgement import CHECK, HANGS, NO_ANSWER, SERVER_DOWN, Doubt, Judgement
@@ -47,6 +50,8 @@ OF_THE_PLAN = (
 """The doubts that make even a failed episode void, as it did not run its plan."""
 REDEPLOYED = "The playbooks ran again"
 """The topic of the remark on an episode for which a restore of its twin was not enough."""
+EXCUSED = "Excused by"
+"""The start of the topic of each remark on an excuse."""
 MOST_VIOLATED = 10
 MAX_HOLDINGS = 50
 MAX_LOSSES = 3
@@ -55,11 +60,12 @@ LONGEST_LIST = 8000
 
 
 class Description(NamedTuple):
-    """A failure in words: all of it, its first sentence, and what a named check has found."""
+    """A failure in words: all of it, its first sentence, what a named check has found, and its cause."""
 
     sentence: str
     headline: str
     found: str = ""
+    diagnosis: Diagnosis | None = None
 
 
 class Outcome(BaseModel):
@@ -74,6 +80,8 @@ class Outcome(BaseModel):
     headlines: dict[str, str] = {}
     found: dict[str, str] = {}
     """By kind, the first sentence of each failure, and the output of a violated check."""
+    diagnoses: dict[str, Diagnosis] = {}
+    """By kind, what the facts say about the failures of a site or an application."""
     suspected: dict[str, str] = {}
     """The gravest kind of each failure that a starved machine has excused, with its first sentence."""
     real_times: dict[str, Window] = {}
@@ -123,6 +131,8 @@ class Outcome(BaseModel):
     """The number of all lost writes."""
     stayed_down: bool = False
     """Whether a unit had not come back by itself before a heal."""
+    two_holders_s: float = 0.0
+    """For how long two hosts held one floating address, if that was worth a note."""
     was_still_stopping: bool = False
     """Whether systemd was still stopping a unit at a heal, so that its outage may come later."""
     redeployed: Redeployed | None = None
@@ -139,7 +149,8 @@ class Outcome(BaseModel):
     def describe(self, kind: str) -> Description:
         """Return one of its failures in words."""
         sentence = (self.also | self.failures)[kind]
-        return Description(sentence, self.headlines.get(kind, sentence), self.found.get(kind, ""))
+        headline = self.headlines.get(kind, sentence)
+        return Description(sentence, headline, self.found.get(kind, ""), self.diagnoses.get(kind))
 
     def shows(self, kind: str) -> bool | None:
         """Return whether it failed in this way; None if it did not, but was void."""
@@ -217,9 +228,17 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
         refused=_missed_faults(results), site_map=records.maps.loaded if records.maps else None,
         lost=sum(loss.count for loss in results.losses),
         losses=sorted(results.losses, key=lambda loss: -loss.count)[:MAX_LOSSES],
+        two_holders_s=_two_holders_s(results, records),
         takeover=records.maps.takeover if records.maps else None,
         roles={name: role.node for name, role in records.plan.site.roles.items()} if records.plan else {},
     )  # fmt: skip
+
+
+def _two_holders_s(results: Results, records: RunRecords) -> float:
+    plan = records.plan
+    periods = (unexplained(overlap, plan, results.faults) for overlap in overlaps(results.holdings) if plan)
+    longest_s = max((period.length_s for period in periods), default=0.0)
+    return round(longest_s, 1) if longest_s > WORTH_A_NOTE_S else 0.0
 
 
 def _was_still_stopping(results: Results) -> bool:
@@ -314,7 +333,7 @@ def _remarks(judgements: Sequence[Judgement]) -> dict[str, str]:
     notes: dict[str, list[str]] = {}
     for judgement in (judgement for judgement in judgements if judgement.is_note):
         if judgement.excuse:
-            notes.setdefault(f"Excused by {judgement.excuse.name} ({judgement.symptom})", [judgement.summary])
+            notes.setdefault(f"{EXCUSED} {judgement.excuse.name} ({judgement.symptom})", [judgement.summary])
         elif judgement.doubt == Doubt.NOT_CHECKED:
             notes.setdefault(f"Not checked ({judgement.rule.replace('_', ' ')})", []).append(judgement.reason)
     remarks = {topic: printable(" ".join(sentences), LONGEST_SENTENCE) for topic, sentences in notes.items()}

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
+from types import ModuleType
 from typing import Any
 
 from ...module_utils.lab.command import CommandFailed, LabError, run
@@ -18,7 +19,8 @@ from ...module_utils.lab.paths import LabPaths
 from ..cluster.twin_hosts import TwinLab
 from ..inputs.arguments import LOGIN_PROMPT_OPTIONS
 from ..inputs.printable import printable
-from ..users_ansible import task_events, variables
+from ..records.origins import Origin, parse_origins
+from ..users_ansible import origin_events, task_events, variables
 from ..users_ansible.handlers import Handlers, parse_handlers
 from ..users_ansible.installation import UsersAnsible, find_ansible
 from ..users_ansible.outcome import Playbook, TaskResult, parse_tasks
@@ -68,6 +70,7 @@ class PlaybookResult:
     has_begun: bool = False
     """Whether any task has started. After a syntax error, none has."""
     handlers: Handlers = field(default_factory=Handlers)
+    origins: Sequence[Origin] = ()
 
 
 @dataclass(frozen=True)
@@ -88,18 +91,20 @@ class Deployment:
             environment = self._environment(seal)
             if in_colour:
                 environment.setdefault("ANSIBLE_FORCE_COLOR", "true")
+            _add_callback(seal, origin_events)
             self._refresh_apt_lists(show)
             status = seal.run(
                 self._command(seal, Playbook(twin.playbooks)), self.lab.folder, environment, show
             )
             tasks = self._tasks(seal)
             handlers = parse_handlers(seal.read_file(task_events.HANDLERS_FILE))
+            origins = parse_origins(seal.read_file(origin_events.FILE), self.lab.folder)
         failed = [
             FailedTask(task.host, task.name, task.place, task.action, task.message)
             for task in tasks
             if task.status in ("failed", "unreachable")
         ]
-        return PlaybookResult(status, failed, blocked, bool(tasks), handlers)
+        return PlaybookResult(status, failed, blocked, bool(tasks), handlers, origins)
 
     def launch(
         self, playbook: Playbook, limit_s: float, must_stop: Callable[[], bool], show: Callable[[str], None]
@@ -204,8 +209,7 @@ class Deployment:
         return [*sources, seal.add_file("inventory/hosts.json", no_hosts)]
 
     def _environment(self, seal: Seal) -> dict[str, str]:
-        source = Path(task_events.__file__).read_text(encoding="utf-8")
-        plugin = seal.add_file(f"callbacks/{task_events.CallbackModule.CALLBACK_NAME}.py", source)
+        plugin = _add_callback(seal, task_events)
         callbacks = self.ansible.callback_folders
         return {
             **self.ansible.environment,
@@ -227,6 +231,12 @@ class Deployment:
 
         with ThreadPoolExecutor(8) as pool:
             list(pool.map(refresh, self.lab_addresses))
+
+
+def _add_callback(seal: Seal, plugin: ModuleType) -> Path:
+    """Give the user's Ansible a callback plugin; returns its path inside the seal."""
+    source = Path(str(plugin.__file__)).read_text(encoding="utf-8")
+    return seal.add_file(f"callbacks/{plugin.CallbackModule.CALLBACK_NAME}.py", source)
 
 
 def without_task_selection(arguments: Sequence[str]) -> list[str]:

@@ -68,10 +68,10 @@ class Script:
         )
         (self.folder / str(number)).touch()
 
-    def run(self, count=1):
+    def run(self, count=1, in_copies=False):
         with Labs(self.open_lab, {}, IdleRoom(count, count), self.warnings.append) as labs:
             labs.check({})
-            labs.carry_out(self, lambda: False)
+            labs.carry_out(self, lambda: False, in_copies)
         return self
 
     def left_s(self):
@@ -91,6 +91,12 @@ class Script:
 def test_all_labs_get_episodes_and_are_closed(tmp_path):
     Script(tmp_path, is_done=lambda script: script.labs == {1, 2, 3}).run(3)
     assert sorted(path.name for path in tmp_path.iterdir()) == ["1", "2", "3"]
+
+
+def test_work_in_copies_never_reaches_the_users_lab_and_ends_if_there_is_no_copy(tmp_path):
+    assert Script(tmp_path, is_done=lambda script: len(script.labs) == 2).run(3, True).labs == {2, 3}
+    assert Script(tmp_path, "passes").run(1, True).causes == []
+    assert Script(tmp_path, "passes", unusable=[2]).run(2, True).causes == []
 
 
 def test_no_lab_works_while_a_hung_system_is_asked_again(tmp_path, monkeypatch):

@@ -6,10 +6,11 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import words
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.certificates import certificates
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.finding_file import write_finding
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.merging import merged
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.stored_episode import StoredEpisode
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary, certificates
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (

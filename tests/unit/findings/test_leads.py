@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import compared_runs, words
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import certificates
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.certificates import certificates
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_lines import LogLine
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.findings.leads import (

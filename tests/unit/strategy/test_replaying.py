@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import words
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import certificates
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.certificates import certificates
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.chains import draw_length, replays
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.durations import sample_plan

@@ -7,7 +7,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....module_utils.fault import PROGRAM_ERRORS
-from ...inputs.printable import printable
 from ...records.exits import Exit, NodeExits
 from ...records.judgement import (
     SERVER_CRASHED,
@@ -16,14 +15,13 @@ from ...records.judgement import (
     Symptom,
     of_part,
 )
-from ...records.log_message import message_first
+from ...records.last_lines import quotable
 from ...records.results import ServerExit
 from ..evidence import RunEvidence
 from ..excuses import apply_excuses
 from ..exit_causes import HOST_KILLER, Cause, by_rules, cause_of, killer_of, signal_of
 
 SHOWN_LINES = 4
-LONGEST_TEXT = 300
 
 
 def judge(evidence: RunEvidence) -> Iterator[Judgement]:
@@ -89,7 +87,7 @@ def _counted(judgement: Judgement, first: Exit, cause: Cause, count: int) -> Jud
     result = judgement.model_copy(update={"summary": f"{server} on {node} {what} {when}.", "count": count})
     if judgement.excuse:
         return result
-    lines = [printable(message_first(line), LONGEST_TEXT) for line in first.lines[-SHOWN_LINES:]]
+    lines = [quotable(line) for line in first.lines[-SHOWN_LINES:]]
     if lines:
         result.evidence = f"Its last log {'line' if len(lines) == 1 else 'lines'}: {' | '.join(lines)}"
     result.title = f"{server} on {node} keeps running"

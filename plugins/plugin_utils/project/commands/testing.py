@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Sequence
+from pathlib import Path
 from typing import Any
 
 import click
@@ -30,7 +31,8 @@ from .playing import as_text, finish, needs_ansible, play, with_absolute_paths
     examples={
         "Try every cell of the project's system": "testbed grid",
         "Crash and pause the units of the tier lb": "testbed grid --only lb,crashed,paused",
-        "Check a fix": "testbed grid --only broken",
+        "Deploy a change, and try the broken cells again": "testbed grid --only broken",
+        "Fail only on new problems": "testbed grid --since baseline.json --fail-if-worse",
     },
 )
 @click.argument("scenario", metavar="[SYSTEM]", required=False, shell_complete=names_in("roles"))
@@ -40,6 +42,12 @@ from .playing import as_text, finish, needs_ansible, play, with_absolute_paths
     metavar="NAMES",
     help="Try only these rows and columns, or with `broken`, the cells that broke the last time.",
 )
+@click.option(
+    "--since",
+    metavar="GRID",
+    help="Compare with this grid: its folder, or a copy of its campaign.json. The default is the last one.",
+)
+@click.option("--fail-if-worse", is_flag=True, help="Exit with 0 if no broken cell has become worse.")
 @click.option("--resume", is_flag=True, help="Continue the newest grid of this system.")
 @click.option("--seed", type=click.IntRange(0), metavar="N", help="Replace the seed of the load.")
 @click.option("--shard", metavar="K/N", help="Try part K of a grid that N machines share.")
@@ -48,14 +56,16 @@ from .playing import as_text, finish, needs_ansible, play, with_absolute_paths
 @with_yes
 @with_inventory
 @as_playbook
-def grid(only: Sequence[str], **given: Any) -> None:
+def grid(only: Sequence[str], since: str | None, **given: Any) -> None:
     """Measure what each single failure costs.
 
     It tries each fault on each part of a twin, of attached hosts or of a Compose application, and repeats the
     cells that break. SYSTEM is needed only if the cluster has several. The grid erases their data, except on
     attached hosts.
     """
-    play("grid", only=list(map(as_text, only)), **given)
+    if since and Path(since).exists():  # the playbook may run in another folder
+        since = str(Path(since).absolute())
+    play("grid", only=list(map(as_text, only)), since=None if since is None else as_text(since), **given)
 
 
 @click.command(

@@ -107,7 +107,12 @@ class CellProgress:
         result.detail = cell_detail(episode, self.space, self._repeat_words())
         result.records = cell_records_name(episode)
         result.hosts = hit_hosts(episode, self.space)
-        result.longest_s = episode.outcome.cost.longest_s if episode.outcome.cost else 0.0
+        if cost := episode.outcome.cost:
+            result.longest_s = cost.longest_s
+            result.is_cut_short = any(outage and outage.is_cut_short for outage in (cost.during, cost.after))
+        result.lost = max((run.outcome.lost for run in self.judged), default=0)
+        kinds = episode.outcome.failures if self.failed else ()
+        result.kinds = [kind for kind in kinds if all(run.outcome.shows(kind) for run in self.failed)]
         if redeployed := episode.outcome.redeployed:
             result.changes = redeployed.changes
             result.changes_again = redeployed.changes_again

@@ -50,6 +50,8 @@ def cell_text(episode: Episode, space: Space, alike: Sequence[Episode] = ()) -> 
         parts.append(
             f"takeover in {outcome.takeover.after_s:.0f} s" if outcome.takeover.host else "no takeover"
         )
+    if outcome.two_holders_s:
+        parts.append(f"two holders for {outcome.two_holders_s:.0f} s")
     if outcome.was_still_stopping:
         parts.append("still stopping")
     if outcome.stayed_down and not outcome.redeployed:

@@ -38,6 +38,18 @@ AFTER_FAILOVER_PLACE = 8
 AFTER_REBOOT_PLACE = 9
 CELL_PARAMETERS = ("unit", "program", "twice", "peers", "call")
 """The parameters that a cell may add to those of its variant."""
+NO_FAULT = "no fault"
+IN_TURN = "round"
+BAD_BOOT = "bad boot"
+OWN_COLUMNS = {
+    NO_FAULT: "only the load runs",
+    IN_TURN: "each host is cut off in turn, and then the first one again",
+    BAD_BOOT: "the host boots while it is cut off",
+    UNCHANGED: "the playbooks run again under load, twice",
+    AFTER_FAILOVER: "the playbooks run again after one host of each tier was cut off",
+    AFTER_REBOOT: "the playbooks run again after one host of each tier was rebooted",
+}
+"""The meaning of each column that no fault type lists."""
 TWICE: ExtraParameters = (("twice", True),)
 """The restore of a twin boots its hosts, so only a second run shows what changes in every run."""
 
@@ -94,7 +106,7 @@ def key_of(faults: Sequence[CellFault | DrawnFault], space: Space) -> CellKey:
 
 def cells_of(space: Space) -> list[GridCell]:
     """Return the cells in the order in which they are tried; those that a pass needs come first."""
-    cells = [GridCell("site", "all hosts", "no fault", 0, is_needed=True, hits=())]
+    cells = [GridCell("site", "all hosts", NO_FAULT, 0, is_needed=True, hits=())]
     for column in space.columns:
         cells += _playbook_row(column, space) if redeploys(column) else _single_faults(column, space)
     for service in space.services.targets(is_pair=False):
@@ -222,6 +234,6 @@ def _combined_faults(service: str, space: Space) -> Iterator[GridCell]:
     hosts = space.services.hosts(service)[:MAX_ROUND_HOSTS]
     if len(hosts) > 1:
         hits = tuple(CellFault(by_part[ROUND], (host,)) for host in [*hosts, hosts[0]])
-        yield GridCell("hosts", service, "round", ROUND_PLACE, is_needed=True, hits=hits)
+        yield GridCell("hosts", service, IN_TURN, ROUND_PLACE, is_needed=True, hits=hits)
     hits = (CellFault(by_part[ISOLATES], (hosts[0],)), CellFault(by_part[BOOTS], (hosts[0],)))
-    yield GridCell("hosts", service, "bad boot", BAD_BOOT_PLACE, is_needed=False, hits=hits, overlaps=True)
+    yield GridCell("hosts", service, BAD_BOOT, BAD_BOOT_PLACE, is_needed=False, hits=hits, overlaps=True)

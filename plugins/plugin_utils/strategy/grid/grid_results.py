@@ -32,6 +32,7 @@ class CellState(StrEnum):
 
 
 UNANSWERED = (CellState.NOT_TRIED, CellState.UNDECIDED)
+MARKS = {CellState.BROKEN: " ✗", CellState.BROKE_ONCE: " ✗?"}
 _BADNESS = (CellState.HELD, *UNANSWERED, CellState.BROKE_ONCE, CellState.BROKEN)
 
 
@@ -50,6 +51,16 @@ class CellResult(BaseModel):
     """Those that its faults hit, in the run that it shows."""
     longest_s: Amount = 0.0
     """The longest outage in that run."""
+    is_cut_short: bool = False
+    """Whether that outage might have lasted longer."""
+    lost: Count = 0
+    """The most acknowledged writes that one of its runs has lost."""
+    kinds: Annotated[list[str], Field(max_length=MAX_CELLS)] = []
+    """The kinds of failure that all its failed runs have shown."""
+    change: Literal["", "better", "worse"] = ""
+    """How it differs from an earlier grid, beyond the noise."""
+    was: str = ""
+    """What it said in that grid, if it differs."""
     is_unreached: bool = False
     """Whether no request of the load reaches its unit."""
     takes_s: Amount = 0.0
@@ -66,6 +77,11 @@ class CellResult(BaseModel):
     def name(self) -> str:
         """Its row and its column, as the user reads them."""
         return f"{self.row} {self.column}"
+
+    @property
+    def marked_text(self) -> str:
+        """Its text, with the mark of a failure."""
+        return self.text + MARKS.get(self.state, "")
 
     @property
     def has_failed(self) -> bool:

@@ -125,7 +125,7 @@ class Calls:
     def gap(self) -> str:
         """A sentence on what the table lacks; empty if it is complete."""
         if unlisted := self.unlisted:
-            return f"The calls of {listed(unlisted)} were not listed: no episode that traced them has passed."
+            return f"No call of {listed(unlisted)} was tried, as no run that lists the calls has passed."
         return f"Only {MAX_ROWS} calls are listed." if len(self._plans.calls) >= MAX_ROWS else ""
 
     @property

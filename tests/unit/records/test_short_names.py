@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.foundation.testbed.plugins.plugin_utils.report.short_names import short_names
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.short_names import short_names
 from hypothesis import given
 from hypothesis import strategies as st
 

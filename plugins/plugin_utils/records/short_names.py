@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Names of nodes for the margin of a chart, where a full domain name would take the room of the data."""
+"""Names of nodes for a chart or a sentence, where a full domain name would take too much room."""
 
 from __future__ import annotations
 

@@ -1,0 +1,52 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What may explain a failure on this host: the settings of its units, and which files name an address.
+
+`plugin_utils/records/host_facts.py` describes the answer. It has no content of any file.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import re
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+from ..linux import service_units
+
+PROPERTIES = (
+    "Id", "Restart", "RestartPreventExitStatus", "StartLimitBurst", "StartLimitIntervalUSec", "UnitFileState",
+    "InactiveExitTimestampMonotonic", "TriggeredBy", "Requires", "BindsTo", "PartOf", "FragmentPath",
+    "DropInPaths",
+)  # fmt: skip
+MAX_FILE_BYTES = 2**20
+MAX_RUN_FOLDERS = 500
+
+
+def describe(units: Sequence[str], files: Sequence[str], words: Sequence[str]) -> dict[str, Any]:
+    """Return the properties of some units, the folders in /run, and the `files` that have each word."""
+    return {
+        "units": {unit: service_units.properties(unit, PROPERTIES) for unit in units},
+        "run_folders": sorted(path.name for path in Path("/run").iterdir())[:MAX_RUN_FOLDERS],
+        "mentions": mentions(files, words),
+    }
+
+
+def mentions(files: Sequence[str], words: Sequence[str]) -> dict[str, list[str]]:
+    """Return the files that have each word, such as an address, and not merely as a part of a longer one."""
+    patterns = {word: re.compile(rf"(?<![\w.-]){re.escape(word)}(?![\w-]|\.\w)") for word in words}
+    having: dict[str, list[str]] = {}
+    for name in files:
+        text = _text_of(Path(name))
+        for word, pattern in patterns.items():
+            if word in text and pattern.search(text):
+                having.setdefault(word, []).append(name)
+    return having
+
+
+def _text_of(path: Path) -> str:
+    with contextlib.suppress(OSError, ValueError):
+        if path.is_file() and 0 < path.stat().st_size <= MAX_FILE_BYTES:
+            return path.read_text(encoding="utf-8", errors="replace")
+    return ""

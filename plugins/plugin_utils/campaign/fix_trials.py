@@ -1,0 +1,115 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Try the remedies of a grid's findings in copies of its twin. These runs never count for the grid."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from ...module_utils.words import counted
+from ..diagnosis.diagnosis import Remedy, TriedFix
+from ..strategy.campaign import Campaign
+from ..strategy.grid.cell_progress import MAX_VOID_RUNS, cell_records_name
+from ..strategy.grid.cell_words import cell_text
+from ..strategy.outcome import Outcome
+from ..strategy.trial import Episode
+from .labs import Job
+from .live import Live
+from .summary import Certificate
+
+RUNS_TO_HOLD = 2
+NO_COPY = "that needs a copy of the twin beside it"
+RUN_S = 60.0
+"""About how long one run keeps a lab busy, with its reset and its tasks."""
+
+
+@dataclass
+class _Trial:
+    """The runs of one `finding`'s cell with its `remedy`; each repeats the plan of the `broken` episode."""
+
+    finding: Certificate
+    remedy: Remedy
+    broken: Episode
+    held: list[Episode] = field(default_factory=list)
+    failed: list[Episode] = field(default_factory=list)
+    void: list[str] = field(default_factory=list)
+    """The reason of each void run."""
+
+    @property
+    def missing_runs(self) -> int:
+        """How many more runs it needs, if they hold."""
+        is_over = self.failed or len(self.void) >= MAX_VOID_RUNS
+        return 0 if is_over else RUNS_TO_HOLD - len(self.held)
+
+
+class FixTrials:
+    """The work that follows a grid: one cell of each finding runs with its remedy, each time from a reset.
+
+    Only a finding that has broken twice from a reset gets a trial. A single failure ends that, as a remedy
+    must hold every time.
+    """
+
+    def __init__(self, campaign: Campaign, findings: Sequence[Certificate], live: Live):
+        self._campaign = campaign
+        self._live = live
+        self._trials = list(_trials_of(campaign, findings))
+        self._jobs = 0
+
+    def left_s(self) -> float:
+        """Return for how long the missing runs will keep one lab busy."""
+        return RUN_S * sum(trial.missing_runs for trial in self._trials)
+
+    def next_job(self, running: Sequence[Job], needs_reset: bool = False) -> Job | None:
+        """Return a missing run; those of the trial with the fewest running ones go first."""
+
+        def running_runs(trial: _Trial) -> int:
+            return sum(job.about is trial for job in running)
+
+        for trial in sorted(self._trials, key=running_runs):
+            if running_runs(trial) < trial.missing_runs:
+                self._jobs += 1
+                scenario = self._campaign.scenario(trial.broken)
+                return Job(f"fix-{self._jobs}", scenario, trial, remedy=trial.remedy)
+        return None
+
+    def record(self, job: Job, outcome: Outcome, records: Path | None) -> None:
+        """Count a run."""
+        trial: _Trial = job.about
+        episode = trial.broken.model_copy(update={"outcome": outcome})
+        if not all(self._campaign.accepting.covers(kind, episode.plan) for kind in outcome.failures):
+            trial.failed.append(episode)
+        elif outcome.void or outcome.began_in_outage:
+            trial.void.append(outcome.reason or "the site was already down")
+        else:
+            trial.held.append(episode)
+
+    def show(self, labs: int) -> None:
+        """Show how many remedies are still being tried."""
+        open_trials = sum(trial.missing_runs > 0 for trial in self._trials)
+        self._live.show([f"{counted(labs, 'lab')}: fixes of {counted(open_trials, 'finding')} left to try"])
+
+    def complete_findings(self, obstacle: str) -> None:
+        """Give each finding the result of its trial; `obstacle` says why one has not come to its end."""
+        space = self._campaign.space
+        for trial in self._trials:
+            fix = TriedFix(cell=" and ".join(self._campaign.cells_of(trial.broken.plan)))
+            if trial.failed:
+                fix.has_broken = True
+                fix.text = cell_text(trial.failed[0], space, trial.failed)
+            elif len(trial.held) >= RUNS_TO_HOLD:
+                fix.has_held = True
+                fix.text = cell_text(trial.held[0], space, trial.held)
+            else:
+                fix.obstacle = obstacle if trial.missing_runs else trial.void[-1]
+            trial.finding.fix = fix
+
+
+def _trials_of(campaign: Campaign, findings: Sequence[Certificate]) -> Iterator[_Trial]:
+    confirmed = (found for found in campaign.cell_findings.findings if found.is_confirmed)
+    episodes = {cell_records_name(found.episode): found.episode for found in confirmed}
+    for finding in findings:
+        remedy = finding.diagnosis.remedy if finding.diagnosis else None
+        if remedy and finding.cells and finding.rate.failed and finding.records in episodes:
+            yield _Trial(finding, remedy, episodes[finding.records])

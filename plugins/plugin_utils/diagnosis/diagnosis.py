@@ -1,0 +1,85 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Why a run has failed, where in the user's repository, and which remedy is worth a try.
+
+These records are stored with a campaign, so they may come from a hostile shard.
+"""
+
+from __future__ import annotations
+
+from enum import StrEnum
+from typing import Annotated
+
+from pydantic import BaseModel, Field
+
+from ..records.plan_values import Name
+
+UNIT_NAME = r"[A-Za-z0-9:_.@\\-]{1,255}"
+MAX_LINES = 10
+Lines = Annotated[list[str], Field(max_length=MAX_LINES)]
+Setting = Annotated[
+    str,
+    Field(
+        pattern=r"^(Restart|RestartSec|RestartPreventExitStatus|StartLimitIntervalSec|RuntimeDirectory"
+        rf"|RuntimeDirectoryPreserve|Wants)=({UNIT_NAME})?$"
+    ),
+]
+"""A line of a drop-in. None of these keys runs a command."""
+
+
+class Topic(StrEnum):
+    """A section of docs/guides/mistakes.md, by its anchor."""
+
+    NOT_RESTARTED = "a-service-is-not-restarted"
+    NOT_ENABLED = "a-service-does-not-start-at-boot"
+    START_LIMIT = "systemd-gives-up"
+    RUN_FOLDER = "a-folder-is-gone-after-a-boot"
+    DEPENDENT = "a-dependent-stays-down"
+    ADDRESS_STAYS = "the-floating-address-does-not-move"
+    BAD_TAKEOVER = "the-standby-takes-over-but-does-not-serve"
+    TWO_HOLDERS = "two-hosts-hold-one-address"
+    SHARE_FAILS = "a-share-of-the-requests-fails"
+    SINGLE_HOST = "there-is-only-one-host"
+    SLOW_FAILOVER = "a-failover-takes-too-long"
+    LOST_WRITES = "acknowledged-writes-are-lost"
+
+
+class Remedy(BaseModel):
+    """A change to one `unit` on some `hosts`: a drop-in with these settings, or else enabling the unit."""
+
+    name: Annotated[str, Field(pattern=r"^[a-z][a-z0-9-]{0,60}$")]
+    unit: Annotated[str, Field(pattern=f"^{UNIT_NAME}$")]
+    hosts: list[Name]
+    unit_settings: list[Setting] = []
+    service_settings: list[Setting] = []
+
+    @property
+    def settings(self) -> list[str]:
+        """All lines of its drop-in."""
+        return [*self.service_settings, *self.unit_settings]
+
+
+class Diagnosis(BaseModel):
+    """What the facts say about one failure. Failures with the same `cause` are one finding of a grid."""
+
+    title: str = ""
+    """What is wrong, in an operator's words; empty if the failure's own name must do."""
+    cause: str = ""
+    """A few words; empty if the facts name no cause, so that `why` only says what was seen."""
+    why: Lines = []
+    log: str = ""
+    """The first error in the log of a unit that it is about."""
+    where: Lines = []
+    topic: Topic | None = None
+    remedy: Remedy | None = None
+
+
+class TriedFix(BaseModel):
+    """The runs of one `cell` with a remedy, in copies of the twin. `text` is what the cell then said."""
+
+    cell: str = ""
+    has_held: bool = False
+    has_broken: bool = False
+    text: str = ""
+    obstacle: str = ""
+    """Why it has neither held nor broken."""

@@ -1,0 +1,144 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The units that were down when they should have run, and how each has ended. Pure."""
+
+from __future__ import annotations
+
+import math
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ...module_utils.agent.ledger import LEFT_DOWN
+from ...module_utils.oci.installed import UNIT as CONTAINER_UNIT
+from ..records.exits import Exit
+from ..records.host_facts import UnitFacts
+from ..records.log_lines import LogLine
+from .diagnosis import UNIT_NAME, Remedy
+from .scene import Scene
+
+ENDS = {
+    "success": "a clean exit",
+    "signal": "a crash",
+    "core-dump": "a crash",
+    "oom-kill": "an OOM kill",
+    "timeout": "a timeout",
+    "watchdog": "its watchdog's timeout",
+}
+"""By systemd's name for the result of a unit."""
+
+
+@dataclass(frozen=True)
+class DownUnit:
+    """A listed unit that was down on one node at `until_s`: just before a heal, or after the run."""
+
+    scene: Scene
+    node: str
+    unit: str
+    until_s: float = math.inf
+
+    @property
+    def name(self) -> str:
+        """What the user calls the unit."""
+        return self.scene.label(self.node, self.unit)
+
+    @property
+    def name_and_host(self) -> str:
+        """The unit and its host, such as `nginx on web2`."""
+        return f"{self.name} on {self.scene.names(self.node)}"
+
+    @property
+    def facts(self) -> UnitFacts:
+        """The unit's properties."""
+        return self.scene.unit_facts(self.node, self.unit)
+
+    @property
+    def is_managed(self) -> bool:
+        """Whether a cluster manager starts the unit, so that systemd's settings decide nothing."""
+        return self.unit in self.scene.plan.site.managed_on(self.node)
+
+    @property
+    def booted_s(self) -> float | None:
+        """When the last fault began that made the node boot; None if there was none."""
+        faults = (fault for fault in self.scene.plan.faults if self.node in fault.targets)
+        boots_s = [fault.start_s for fault in faults if fault.kind.boots(fault.params)]
+        return max((at_s for at_s in boots_s if at_s <= self.until_s), default=None)
+
+    @property
+    def last_exit(self) -> Exit | None:
+        """How the unit has last ended since its node booted; None if it has not run."""
+        recorded = self.scene.records.exits.get(self.node)
+        since_s = -math.inf if self.booted_s is None else self.booted_s
+        own = (one for one in (recorded.exits if recorded else ()) if one.unit == self.unit)
+        return next((one for one in reversed(list(own)) if since_s <= one.at_s <= self.until_s), None)
+
+    @property
+    def lines(self) -> list[LogLine]:
+        """The unit's journal up to then."""
+        return [line for line in self.scene.log_of(self.node, self.unit) if line.at_s <= self.until_s]
+
+    @property
+    def first_error(self) -> str:
+        """The first error that the unit has logged since the first fault, or the boot."""
+        first_s = min((fault.start_s for fault in self.scene.plan.faults), default=0.0)
+        return self.scene.first_error([(self.node, self.unit)], self.booted_s or first_s)
+
+    def remedy(
+        self, name: str, unit: str = "", of_unit: Sequence[str] = (), of_service: Sequence[str] = ()
+    ) -> Remedy | None:
+        """Return a remedy for all hosts that have this unit, which changes it or another `unit`.
+
+        There is none for a container, or for a unit that a cluster manager owns.
+        """
+        unit = unit or self.facts.real_name
+        group = self.scene.group(self.node, self.unit)
+        is_left_alone = unit == CONTAINER_UNIT or unit in self.scene.plan.site.managed_on(self.node)
+        if group is None or is_left_alone or not re.fullmatch(UNIT_NAME, unit):
+            return None
+        return Remedy(
+            name=name,
+            unit=unit,
+            hosts=list(group.nodes),
+            unit_settings=list(of_unit),
+            service_settings=list(of_service),
+        )
+
+
+def end_words(ended: Exit) -> str:
+    """Return how a unit has ended, such as `a crash`."""
+    if ended.code == "exited" and ended.result != "oom-kill":
+        return f"an exit with status {ended.status}"
+    return ENDS.get(ended.result or "signal", "a failed start")
+
+
+def stayed_down(scene: Scene) -> Iterator[DownUnit]:
+    """Yield the units that had not come back by themselves before a heal."""
+    for fault in scene.results.faults:
+        healed_s = scene.plan.fault(fault.id).end_s
+        for node, units in fault.stayed_down.items():
+            yield from (DownUnit(scene, node, unit, healed_s) for unit in units)
+
+
+def never_came_back(scene: Scene) -> Iterator[DownUnit]:
+    """Yield the dependents that a heal had to start, and the units that were down after the run."""
+    for entry in scene.records.ledger:
+        node = entry.get("node")
+        if node not in scene.plan.logs.nodes:
+            continue
+        if entry.get("event") == "revert":
+            healed_s = next(
+                (one.end_s for one in scene.plan.faults if one.id == entry.get("fault")), math.inf
+            )
+            for unit in _listed(scene, node, entry.get(LEFT_DOWN)):
+                yield DownUnit(scene, node, unit, healed_s)
+        elif entry.get("event") == "unhealthy":
+            for unit in _listed(scene, node, entry.get("abandoned"), entry.get("exited")):
+                yield DownUnit(scene, node, unit)
+
+
+def _listed(scene: Scene, node: str, *reported: Any) -> list[str]:
+    """Return those of a node's listed units that it has reported, maybe by their real names."""
+    names = [name for part in reported if isinstance(part, list) for name in part]
+    units = scene.plan.logs.units_on(node)
+    return [unit for unit in units if unit in names or scene.unit_facts(node, unit).real_name in names]

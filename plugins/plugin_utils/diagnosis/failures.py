@@ -1,0 +1,149 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Choose the diagnosis for each kind of failure of a run. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from ...module_utils.words import counted
+from ..judge.rules.command_load import LOAD_FAILS
+from ..records.judgement import (
+    LOST_WRITES,
+    NOT_RESTARTED,
+    NOT_WHOLE,
+    OUTAGE,
+    PLAYBOOK_FAILED,
+    SERVER_CRASHED,
+    SERVER_DOWN,
+    TWO_HOLDERS,
+    Judgement,
+)
+from . import places
+from .diagnosis import Diagnosis, Topic
+from .down_unit import DownUnit, end_words, never_came_back, stayed_down
+from .outages import diagnose_outage, hit_configuration
+from .remedies import REMEDIES
+from .scene import Scene
+
+TITLES = {
+    NOT_WHOLE: "A unit runs, but is not whole again",
+    PLAYBOOK_FAILED: "The playbooks fail when run again",
+}
+
+
+def diagnose(scene: Scene, kinds: Iterable[str]) -> dict[str, Diagnosis]:
+    """Return a diagnosis for each of some kinds, unless the failure's own sentence is all that is known."""
+    failed = [judgement for judgement in scene.results.judgements if judgement.verdict == "fail"]
+    diagnoses = {}
+    for kind in kinds:
+        judgement = next((judgement for judgement in failed if kind in judgement.kinds), None)
+        if judgement and (diagnosis := _of_failure(scene, kind, judgement)):
+            diagnoses[kind] = diagnosis
+    return diagnoses
+
+
+def _of_failure(scene: Scene, kind: str, judgement: Judgement) -> Diagnosis | None:
+    if kind in (SERVER_DOWN, NOT_RESTARTED, SERVER_CRASHED):
+        return _of_server(scene, kind, judgement)
+    if kind in (OUTAGE, LOAD_FAILS):
+        return _of_outage(scene)
+    if kind == TWO_HOLDERS:
+        return _of_two_holders(scene, judgement)
+    if kind == LOST_WRITES:
+        return _of_lost_writes(scene)
+    if kind in TITLES:
+        log = scene.first_error(scene.units_on(*judgement.nodes)) if kind == NOT_WHOLE else ""
+        return Diagnosis(title=TITLES[kind], why=[scene.shortened(judgement.summary)], log=log)
+    return None
+
+
+def _in_systemd(units: Sequence[DownUnit]) -> Diagnosis | None:
+    """Return the diagnosis of the first unit whose settings explain why it was down."""
+    for down in (down for down in units if not down.is_managed):
+        for remedy in REMEDIES:
+            diagnosis: Diagnosis | None = remedy.diagnose(down)
+            if diagnosis:
+                return diagnosis
+    return None
+
+
+def _of_server(scene: Scene, kind: str, judgement: Judgement) -> Diagnosis | None:
+    """Explain a unit that is down or has crashed. Other units may be down without breaking a promise."""
+    names_its_unit = judgement.subject != scene.plan.scenario.system
+    candidates = [*never_came_back(scene), *(stayed_down(scene) if kind != SERVER_DOWN else ())]
+    units = [
+        down
+        for down in candidates
+        if down.node in judgement.nodes and (down.unit == judgement.subject or not names_its_unit)
+    ]
+    if diagnosis := _in_systemd(units):
+        return diagnosis
+    if not units and kind == SERVER_CRASHED:
+        units = [DownUnit(scene, judgement.nodes[0], judgement.subject)]
+    if not units:
+        return None
+    down = units[0]
+    why = [scene.shortened(judgement.summary)]
+    if kind != SERVER_CRASHED and down.last_exit and not down.last_exit.asked:
+        why.append(f"It had last ended in {end_words(down.last_exit)}.")
+    return Diagnosis(
+        title=f"{down.name} {'crashes' if kind == SERVER_CRASHED else 'does not come back'}",
+        why=why,
+        log=down.first_error,
+        where=places.of_configuration(scene, down.node, down.unit),
+    )
+
+
+def _of_outage(scene: Scene) -> Diagnosis | None:
+    """Explain an outage. If it lasted until a heal started a unit, that unit comes first."""
+    outage = diagnose_outage(scene)
+    has_reached_heal = any(one.until_heal for one in scene.results.outages)
+    if outage and has_reached_heal and (unit := _in_systemd(list(stayed_down(scene)))):
+        return unit.model_copy(update={"why": [*unit.why[-1:], *outage.why[-1:]]})
+    return outage
+
+
+def _of_two_holders(scene: Scene, judgement: Judgement) -> Diagnosis:
+    address = judgement.subject
+    seen = scene.shortened(judgement.summary)
+    first_s = min((fault.start_s for fault in scene.plan.faults), default=scene.plan.duration_s)
+    is_from_the_start = (judgement.at_s or 0.0) < first_s
+    down = [one for one in stayed_down(scene) if one.node in judgement.nodes]
+    if not is_from_the_start and (unit := _in_systemd(down)):
+        return unit.model_copy(update={"why": [*unit.why[-1:], seen]})
+    return Diagnosis(
+        title=f"Two hosts hold {address} at once",
+        cause=f"two holders of {address}",
+        why=[
+            seen,
+            "No fault was needed for that." if is_from_the_start else "No fault kept them apart then.",
+        ],
+        log=scene.first_error(scene.units_on(*judgement.nodes)),
+        where=places.of_word(scene, judgement.nodes[0], [address]),
+        topic=Topic.TWO_HOLDERS,
+    )
+
+
+def _of_lost_writes(scene: Scene) -> Diagnosis | None:
+    loss = max(scene.results.losses, key=lambda loss: loss.count, default=None)
+    if loss is None:
+        return None
+    faults = scene.plan.faults
+    fault = min(faults, key=lambda fault: abs(scene.window(fault)[0] - loss.to_s), default=None)
+    start_s, end_s = scene.window(fault) if fault else (0.0, 0.0)
+    when = f"from {loss.from_s:.1f} to {loss.to_s:.1f} s of the run"
+    if fault and loss.to_s <= start_s:
+        when = f"in the last {start_s - loss.from_s:.1f} s before the fault"
+    elif fault and start_s <= loss.from_s and loss.to_s <= end_s:
+        when = f"from {loss.from_s - start_s:.1f} to {loss.to_s - start_s:.1f} s after the fault began"
+    why = [f"{counted(loss.count, 'write')} acknowledged {when} {'is' if loss.count == 1 else 'are'} gone."]
+    takeover = scene.records.maps.takeover if scene.records.maps else None
+    if takeover and takeover.host:
+        why.append(f"{scene.names(takeover.host)} took over after {takeover.after_s:.0f} s.")
+    return Diagnosis(
+        title="Acknowledged writes are lost",
+        why=why,
+        where=hit_configuration(scene, fault) if fault else [],
+        topic=Topic.LOST_WRITES,
+    )

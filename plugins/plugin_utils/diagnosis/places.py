@@ -1,0 +1,80 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The tasks and templates in the user's repository that a failure leads to. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+
+from ...module_utils.services import short_name
+from ..records.host_facts import HostFacts
+from ..records.origins import Origin
+from .scene import Scene
+
+MAX_PLACES = 3
+
+
+def of_settings(scene: Scene, node: str, unit: str) -> list[str]:
+    """Return the tasks that wrote a unit's file and drop-ins, or else the one that started it."""
+    facts = scene.unit_facts(node, unit)
+    files = {_usual_path(path) for path in (facts.file, *facts.drop_ins)}
+    written = [one for one in _on(scene, node, "wrote") if _usual_path(one.name) in files]
+    return _lines(written) or of_start(scene, node, unit)
+
+
+def of_start(scene: Scene, node: str, unit: str) -> list[str]:
+    """Return the last task that enabled or disabled a unit, or else started it, or else installed it."""
+    names = {short_name(unit), short_name(scene.unit_facts(node, unit).real_name)}
+    for verbs in (("enabled", "disabled"), ("started",)):
+        if own := [one for one in _on(scene, node, *verbs) if short_name(one.name) in names]:
+            return _lines(own[-1:])
+    packages = _on(scene, node, "installed")
+    return _lines([one for one in packages if _first_word(one.name) == _first_word(unit)][:1])
+
+
+def of_configuration(scene: Scene, node: str, unit: str) -> list[str]:
+    """Return the tasks that wrote files in /etc under a unit's name, or else those of its settings."""
+    own = [one for one in _on(scene, node, "wrote") if _configures(one, unit)]
+    return _lines(sorted(own, key=lambda one: not one.source)) or of_settings(scene, node, unit)
+
+
+def of_word(scene: Scene, node: str, words: Sequence[str]) -> list[str]:
+    """Return the tasks that wrote files with an address or a name; the configuration of a unit first."""
+    mentions = scene.facts.get(node, HostFacts()).mentions
+    word_in = {path: word for word in reversed(words) for path in mentions.get(word, ())}
+    units = scene.plan.logs.units_on(node)
+    having = [one for one in _on(scene, node, "wrote") if one.name in word_in and one.name != "/etc/hosts"]
+    having.sort(key=lambda one: not any(_configures(one, unit) for unit in units))
+    return list(dict.fromkeys(f"{_line(one)}, which has {word_in[one.name]}" for one in having))[:MAX_PLACES]
+
+
+def of_folder(scene: Scene, node: str, folder: str) -> list[str]:
+    """Return the task that created a folder in /run."""
+    own = (one for one in _on(scene, node, "created") if one.name.removeprefix("/var").rstrip("/") == folder)
+    return _lines(own)
+
+
+def _on(scene: Scene, node: str, *verbs: str) -> list[Origin]:
+    return [one for one in scene.origins if one.host == node and one.verb in verbs]
+
+
+def _usual_path(path: str) -> str:
+    return path.removeprefix("/usr") if path.startswith("/usr/lib/") else path
+
+
+def _first_word(name: str) -> str:
+    return re.split(r"[^A-Za-z0-9]", name, maxsplit=1)[0]
+
+
+def _configures(origin: Origin, unit: str) -> bool:
+    return origin.name.startswith((f"/etc/{_first_word(unit)}", f"/etc/default/{_first_word(unit)}"))
+
+
+def _lines(origins: Iterable[Origin]) -> list[str]:
+    return list(dict.fromkeys(map(_line, origins)))[:MAX_PLACES]
+
+
+def _line(origin: Origin) -> str:
+    line = f"{origin.place} {origin.verb} {origin.name}"
+    return f"{line} from {origin.source}" if origin.source else line

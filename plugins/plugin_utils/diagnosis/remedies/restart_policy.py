@@ -1,0 +1,65 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A unit's `Restart=` does not cover the way in which it has ended."""
+
+from __future__ import annotations
+
+from ....module_utils.oci.installed import UNIT as CONTAINER_UNIT
+from ...records.exits import Exit
+from .. import places
+from ..diagnosis import Diagnosis, Topic
+from ..down_unit import DownUnit, end_words
+from .start_limit import WITH_A_PAUSE, WITHOUT_LIMIT
+
+
+def restarts_after(policy: str, result: str) -> bool:
+    """Return whether systemd restarts a unit with this result, as in the table of systemd.service(5)."""
+    return {
+        "no": False,
+        "on-success": result == "success",
+        "on-failure": result != "success",
+        "on-abnormal": result not in ("success", "exit-code"),
+        "on-abort": result in ("signal", "core-dump"),
+        "on-watchdog": result == "watchdog",
+    }.get(policy, True)
+
+
+def diagnose(down: DownUnit) -> Diagnosis | None:
+    """Explain a unit that has ended without being asked to, and that systemd is told not to restart."""
+    ended = down.last_exit
+    if ended is None or ended.asked or not ended.result:
+        return None
+    is_excluded = ended.code == "exited" and str(ended.status) in down.facts.no_restart_after
+    is_covered = restarts_after(down.facts.restart, ended.result)
+    if is_covered and not is_excluded:
+        return None
+    setting = f"RestartPreventExitStatus={ended.status}" if is_covered else f"Restart={down.facts.restart}"
+    why = f"systemd does not restart {down.name} after {end_words(ended)} ({setting})."
+    if down.unit == CONTAINER_UNIT:
+        why = f"{down.name} has no restart policy that covers {end_words(ended)}."
+    has_exited = ended.result in ("success", "exit-code")
+    of_service = (
+        [] if is_covered else ["Restart=always" if ended.result == "success" else "Restart=on-failure"]
+    )
+    if is_excluded:
+        of_service.append("RestartPreventExitStatus=")
+    if has_exited:  # it may do so at each start, for as long as the fault lasts
+        of_service.append(WITH_A_PAUSE)
+    return Diagnosis(
+        title=f"{down.name} stays down after {end_words(ended)}",
+        cause=f"{down.name} not restarted",
+        why=[_exit_sentence(down, ended), why] if has_exited else [why],
+        log=down.first_error if has_exited else "",
+        where=places.of_settings(down.scene, down.node, down.unit),
+        topic=Topic.NOT_RESTARTED,
+        remedy=down.remedy("restart", of_unit=[WITHOUT_LIMIT] if has_exited else [], of_service=of_service),
+    )
+
+
+def _exit_sentence(down: DownUnit, ended: Exit) -> str:
+    scene = down.scene
+    active = [fault for fault in scene.plan.faults if fault.start_s <= ended.at_s <= fault.end_s]
+    when = scene.during(active[0]) if active else f"at {ended.at_s:.1f} s"
+    if down.booted_s is not None:
+        when = f"after the boot, {when}" if len(active) > 1 else "after the boot"
+    return f"{down.name_and_host} ended {when}."

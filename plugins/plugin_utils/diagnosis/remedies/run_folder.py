@@ -1,0 +1,39 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A folder in /run that a task has created is gone after a boot."""
+
+from __future__ import annotations
+
+import re
+
+from ...records.host_facts import HostFacts
+from .. import places
+from ..diagnosis import Diagnosis, Topic
+from ..down_unit import DownUnit
+from ..scene import is_trouble
+
+_FOLDER = re.compile(r"(?<![\w/])(?:/var)?/run/([A-Za-z0-9_][A-Za-z0-9_.-]{0,99})/")
+
+
+def diagnose(down: DownUnit) -> Diagnosis | None:
+    """Explain a unit that fails after a boot, and whose log names a folder that its host lacks."""
+    present = down.scene.facts.get(down.node, HostFacts()).run_folders
+    if down.booted_s is None or not present:
+        return None
+    errors = [line.text for line in down.lines if is_trouble(line) or "No such file" in line.text]
+    name = next((name for text in errors for name in _FOLDER.findall(text) if name not in present), None)
+    if name is None:
+        return None
+    folder = f"/run/{name}"
+    return Diagnosis(
+        title=f"{down.name} lacks {folder} after a boot",
+        cause=f"{down.name} lacks {folder}",
+        why=[f"{down.name_and_host} failed after the boot. Its log names {folder}, which no longer exists."],
+        log=down.first_error,
+        where=places.of_folder(down.scene, down.node, folder)
+        or places.of_settings(down.scene, down.node, down.unit),
+        topic=Topic.RUN_FOLDER,
+        remedy=down.remedy(
+            "run-folder", of_service=[f"RuntimeDirectory={name}", "RuntimeDirectoryPreserve=yes"]
+        ),
+    )

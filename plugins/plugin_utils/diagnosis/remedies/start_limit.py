@@ -1,0 +1,30 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""systemd stops restarting a unit that has started too often within a short time."""
+
+from __future__ import annotations
+
+from .. import places
+from ..diagnosis import Diagnosis, Topic
+from ..down_unit import DownUnit
+
+GAVE_UP = ": Start request repeated too quickly."
+WITHOUT_LIMIT = "StartLimitIntervalSec=0"
+WITH_A_PAUSE = "RestartSec=1"
+
+
+def diagnose(down: DownUnit) -> Diagnosis | None:
+    """Explain a unit that has reached its start limit."""
+    facts = down.facts
+    if not any(line.text == f"{facts.real_name}{GAVE_UP}" for line in down.lines):
+        return None
+    limit = f"StartLimitBurst={facts.start_limit}, StartLimitIntervalSec={facts.start_limit_interval}"
+    return Diagnosis(
+        title=f"systemd gives up on {down.name}",
+        cause=f"{down.name} start limit",
+        why=[f"{down.name_and_host} failed at each start, until systemd no longer restarted it ({limit})."],
+        log=down.first_error,
+        where=places.of_settings(down.scene, down.node, down.unit),
+        topic=Topic.START_LIMIT,
+        remedy=down.remedy("start-limit", of_unit=[WITHOUT_LIMIT], of_service=[WITH_A_PAUSE]),
+    )

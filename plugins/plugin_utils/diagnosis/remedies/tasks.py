@@ -1,0 +1,83 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A remedy as Ansible tasks, which are idempotent and pass ansible-lint. Pure."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+import yaml
+
+from ....module_utils.services import short_name
+from ..diagnosis import Remedy
+
+Task = dict[str, Any]
+
+
+def remedy_words(remedy: Remedy) -> str:
+    """Return a remedy in a few words."""
+    if not remedy.settings:
+        return f"Enable {short_name(remedy.unit)}"
+    return f"{', '.join(remedy.settings)} in a drop-in for {short_name(remedy.unit)}"
+
+
+def file_name(remedy: Remedy) -> str:
+    """Return the name of the file with a remedy's tasks."""
+    unit = re.sub(r"[^A-Za-z0-9]+", "-", short_name(remedy.unit))[:100].strip("-")
+    return f"{unit}-{remedy.name}.yml"
+
+
+def tasks_of(remedy: Remedy) -> list[Task]:
+    """Return the tasks. They need no handler, as these settings take effect without a restart."""
+    unit = short_name(remedy.unit)
+    if not remedy.settings:
+        return [_task(f"Start {unit} at boot", "systemd", name=remedy.unit, enabled=True)]
+    folder = f"/etc/systemd/system/{remedy.unit}.d"
+    content = ""
+    for section, settings in (("Unit", remedy.unit_settings), ("Service", remedy.service_settings)):
+        if settings:
+            content += "".join(f"{line}\n" for line in (f"[{section}]", *settings))
+    return [
+        _task(
+            f"Create the folder for the drop-ins of {unit}",
+            "file",
+            path=folder,
+            state="directory",
+            mode="0755",
+        ),
+        # systemd reads drop-ins in the order of their names, and the last one wins.
+        _task(
+            f"Add a drop-in to {unit}",
+            "copy",
+            dest=f"{folder}/zz-{remedy.name}.conf",
+            content=content,
+            mode="0644",
+        ),
+        _task("Let systemd read its units again", "systemd", daemon_reload=True),
+    ]
+
+
+def _task(title: str, module: str, **arguments: Any) -> Task:
+    return {"name": title, "become": True, f"ansible.builtin.{module}": arguments}
+
+
+class _Dumper(yaml.SafeDumper):
+    """Writes a text of several lines as a block, and any other in double quotes if it needs some."""
+
+    def choose_scalar_style(self) -> str:
+        if "\n" in self.event.value:  # type: ignore[attr-defined]
+            return "|"
+        return '"' if super().choose_scalar_style() else ""  # type: ignore[no-untyped-call]
+
+
+def tasks_text(remedy: Remedy) -> str:
+    """Return the file with a remedy's tasks."""
+    tasks = (yaml.dump([task], Dumper=_Dumper, sort_keys=False, width=1000) for task in tasks_of(remedy))
+    comment = f"# Put these at the end of the role that sets up {short_name(remedy.unit)}.\n"
+    return f"---\n{comment}" + "\n".join(tasks)
+
+
+def playbook_of(remedy: Remedy) -> list[Task]:
+    """Return a playbook that applies a remedy to its hosts."""
+    return [{"name": "Try a remedy", "hosts": remedy.hosts, "gather_facts": False, "tasks": tasks_of(remedy)}]

@@ -1,0 +1,118 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""All that is known about a failed run of a site, and the questions that every diagnosis asks of it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+
+from ...module_utils.oci.installed import UNIT as CONTAINER_UNIT
+from ...module_utils.services import PeerGroup, short_name
+from ...module_utils.words import listed
+from ..inputs.printable import printable
+from ..records.host_facts import HostFacts, UnitFacts
+from ..records.log_lines import LogLine
+from ..records.log_message import ERROR, WARNING
+from ..records.origins import Origin
+from ..records.plan import Plan
+from ..records.plan_faults import PlannedFault
+from ..records.results import Results
+from ..records.run_records import RunRecords
+from ..records.short_names import short_names
+from ..records.site_map import SiteMap
+
+MAX_QUOTED = 240
+_SYSTEMDS_OWN = re.compile(r"\S+\.service: |(Failed to start|Start(ing|ed)|Stopp(ing|ed)) \S+\.service\b")
+_OF_A_TRACEBACK = re.compile(r'Traceback |File "|raise |except ')
+
+
+@dataclass(frozen=True)
+class Scene:
+    """A judged run, with what its hosts said afterwards.
+
+    `site_map` is from a run without a fault; it is empty if there has been none. `log_of` returns the lines
+    of a unit on a node.
+    """
+
+    plan: Plan
+    results: Results
+    records: RunRecords
+    site_map: SiteMap
+    facts: Mapping[str, HostFacts]
+    origins: Sequence[Origin]
+    log_of: Callable[[str, str], Iterable[LogLine]]
+
+    @cached_property
+    def _short_names(self) -> dict[str, str]:
+        return short_names(self.plan.hosts)
+
+    def names(self, *nodes: str) -> str:
+        """Return the short names of some hosts."""
+        return listed([self._short_names.get(node, node) for node in nodes])
+
+    def shortened(self, sentence: str) -> str:
+        """Return a sentence of the judge with the hosts' short names."""
+        for name in sorted(self._short_names, key=len, reverse=True):
+            sentence = sentence.replace(name, self._short_names[name])
+        return sentence
+
+    def group(self, node: str, unit: str) -> PeerGroup | None:
+        """Return the hosts on which a node's unit does the same job; None if the unit is not listed."""
+        groups = self.plan.site.peer_groups
+        return next((group for group in groups if group.unit == unit and node in group.nodes), None)
+
+    def label(self, node: str, unit: str) -> str:
+        """Return what the user calls a unit; for a container, that is its service."""
+        group = self.group(node, unit)
+        return group.name if group and unit == CONTAINER_UNIT else short_name(unit)
+
+    def unit_facts(self, node: str, unit: str) -> UnitFacts:
+        """Return the properties of a unit; empty ones if its host has not answered."""
+        return self.facts.get(node, HostFacts()).units.get(unit, UnitFacts())
+
+    def window(self, fault: PlannedFault) -> tuple[float, float]:
+        """Return when a fault began and ended."""
+        judged = next((one for one in self.results.faults if one.id == fault.id), None)
+        return judged.window(fault) if judged else (fault.start_s, fault.end_s)
+
+    def hit_units(self, fault: PlannedFault, node: str) -> list[str]:
+        """Return the units of a node at which a fault is aimed; none if it hits the whole host."""
+        program = fault.nodes.get(node, {})
+        units = program.get("units") or [program.get("unit")]
+        return [unit for unit in units if isinstance(unit, str)]
+
+    def during(self, fault: PlannedFault) -> str:
+        """Return when something happened, such as `while nginx on web2 was paused`."""
+        node = fault.targets[0] if len(fault.targets) == 1 else ""
+        if not (self.hit_units(fault, node) and fault.kind.acts_throughout(fault.params)):
+            return "during the fault" if fault.kind.acts_throughout(fault.params) else "after the fault"
+        units = listed([self.label(node, unit) for unit in self.hit_units(fault, node)])
+        if program := fault.params.get("program"):
+            units = f"{program} of {units}"
+        return f"while {units} on {self.names(node)} was {fault.kind.node_becomes(fault.params)}"
+
+    def first_error(self, units: Iterable[tuple[str, str]], from_s: float = 0.0) -> str:
+        """Return the first error that any of some units has logged, by node and unit; else a warning."""
+        lines = [
+            (line.level != ERROR, line.at_s, node, unit, line.text)
+            for node, unit in units
+            for line in self.log_of(node, unit)
+            if line.at_s >= from_s and is_trouble(line)
+        ]
+        if not lines:
+            return ""
+        _is_warning, _at_s, node, unit, text = min(lines)
+        return f"{self.label(node, unit)} on {self.names(node)}: {printable(text, MAX_QUOTED)}"
+
+    def units_on(self, *nodes: str) -> list[tuple[str, str]]:
+        """Return each of some nodes with each of its listed units."""
+        return [(node, unit) for node in nodes for unit in self.plan.logs.units_on(node)]
+
+
+def is_trouble(line: LogLine) -> bool:
+    """Return whether a unit's own program speaks of an error or a failure in a line."""
+    is_own = not (_SYSTEMDS_OWN.match(line.text) or _OF_A_TRACEBACK.match(line.text))
+    return line.level in (ERROR, WARNING) and is_own

@@ -1,0 +1,41 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a host says about its units and files after a run has failed. The host is not trusted."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+from pydantic import BaseModel, BeforeValidator, Field
+
+from .site_map import Text
+
+MAX_NAMES = 1000
+Names = Annotated[list[Text], Field(max_length=MAX_NAMES)]
+Words = Annotated[Names, BeforeValidator(lambda given: given.split() if isinstance(given, str) else given)]
+
+
+class UnitFacts(BaseModel):
+    """Some properties of a unit, as `systemctl show` prints them."""
+
+    real_name: Text = Field(default="", alias="Id")
+    restart: Text = Field(default="", alias="Restart")
+    no_restart_after: Words = Field(default=[], alias="RestartPreventExitStatus")
+    start_limit: Text = Field(default="", alias="StartLimitBurst")
+    start_limit_interval: Text = Field(default="", alias="StartLimitIntervalUSec")
+    file_state: Text = Field(default="", alias="UnitFileState")
+    started_us: Text = Field(default="", alias="InactiveExitTimestampMonotonic")
+    triggers: Words = Field(default=[], alias="TriggeredBy")
+    requires: Words = Field(default=[], alias="Requires")
+    binds_to: Words = Field(default=[], alias="BindsTo")
+    part_of: Words = Field(default=[], alias="PartOf")
+    file: Text = Field(default="", alias="FragmentPath")
+    drop_ins: Words = Field(default=[], alias="DropInPaths")
+
+
+class HostFacts(BaseModel):
+    """The listed units of a host, the names in its /run, and which of the playbooks' files have each word."""
+
+    units: dict[Text, UnitFacts] = {}
+    run_folders: Names = []
+    mentions: dict[Text, Names] = {}

@@ -1,0 +1,100 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A callback plugin for the user's Ansible: it records the files, packages and units of each task.
+
+That Ansible gets this file's text, so it imports nothing of the testbed, and works with old versions.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible.playbook.handler import Handler
+from ansible.plugins.callback import CallbackBase
+
+FILE = "origins.jsonl"
+COPYING_MODULES = ("template", "copy", "assemble")
+FILE_MODULES = (*COPYING_MODULES, "file", "lineinfile", "blockinfile", "replace", "ini_file", "get_url")
+PACKAGE_MODULES = ("apt", "dnf", "dnf5", "yum", "package")
+UNIT_MODULES = ("systemd", "systemd_service", "service", "sysvinit")
+TRUE_WORDS = ("true", "yes", "on", "y", "t", "1")
+
+
+class CallbackModule(CallbackBase):  # type: ignore[misc]
+    """Appends a line to `FILE`, in the folder above this plugin's, for each thing that a task looks after.
+
+    A task counts even if it has changed nothing. A handler does not, as it runs only after a change, and
+    neither does a task with `no_log`. Only names are recorded, never content.
+    """
+
+    CALLBACK_VERSION = 2.0
+    CALLBACK_TYPE = "aggregate"
+    CALLBACK_NAME = "foundation_testbed_origin_events"
+    CALLBACK_NEEDS_ENABLED = False
+    CALLBACK_NEEDS_WHITELIST = False
+
+    def v2_runner_on_ok(self, result: Any) -> None:
+        """Record a task without a loop."""
+        if not result._task.loop:
+            _record(result)
+
+    def v2_runner_item_on_ok(self, result: Any) -> None:
+        """Record one item of a loop."""
+        _record(result)
+
+
+def _record(result: Any) -> None:
+    task = result._task
+    values = result.result if hasattr(result, "result") else result._result  # public since Ansible 2.19
+    if isinstance(task, Handler) or task.no_log is True or "censored" in values or task.check_mode:
+        return
+    module = task.action.rpartition(".")[2]
+    shared = {
+        "host": str(task.delegate_to or result._host.get_name()),
+        "place": task.get_path() or "",
+        "source": _source(task) if module in COPYING_MODULES else "",
+    }
+    with Path(__file__).parent.with_name(FILE).open("a", encoding="utf-8", errors="replace") as file:
+        for verb, name in _effects(module, task.args, values):
+            file.write(json.dumps({**shared, "verb": verb, "name": name}, ensure_ascii=False) + "\n")
+
+
+def _effects(
+    module: str, arguments: Mapping[str, Any], values: Mapping[str, Any]
+) -> Iterator[tuple[str, str]]:
+    """Yield a verb and a name for each thing that a task has done."""
+    state = arguments.get("state")
+    if state in ("absent", "removed"):
+        return
+    if module in FILE_MODULES:
+        path = _first(values, "dest", "path") or _first(arguments, "dest", "path", "destfile", "name")
+        if path:
+            yield "created" if state == "directory" else "wrote", str(path)
+    elif module in PACKAGE_MODULES:
+        packages = _first(arguments, "name", "pkg", "package") or []
+        for package in packages.split(",") if isinstance(packages, str) else packages:
+            if "/" not in str(package):  # an address may have a password
+                yield "installed", str(package).strip()
+    elif module in UNIT_MODULES:
+        unit = _first(arguments, "name", "unit", "service")
+        if unit and state in ("started", "restarted", "reloaded"):
+            yield "started", str(unit)
+        if unit and arguments.get("enabled") is not None:
+            yield "enabled" if str(arguments["enabled"]).lower() in TRUE_WORDS else "disabled", str(unit)
+
+
+def _first(values: Mapping[str, Any], *keys: str) -> Any:
+    return next((values[key] for key in keys if values.get(key)), None)
+
+
+def _source(task: Any) -> str:
+    """Return the template or the file that a task has copied from the controller; empty if there is none."""
+    name = task.args.get("src")
+    if not isinstance(name, str) or task.args.get("remote_src"):
+        return ""
+    inner = "templates" if task.action.endswith("template") else "files"
+    places = (Path(folder, part, name) for folder in task.get_search_path() for part in (inner, ""))
+    return next((str(place) for place in places if place.exists()), "")

@@ -1,0 +1,290 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A diagnosis names a cause only if the facts show it, and else says what was seen."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagnosis import Topic
+from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.failures import diagnose
+from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.remedies.restart_policy import (
+    restarts_after,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.scene import Scene
+from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import parse_model
+from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.exits import Exit, NodeExits
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.host_facts import HostFacts
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Judgement
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_lines import LogLine
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_message import level_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.origins import Origin
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage import Holding, Outage
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_back import Loss
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import JudgedFault, Results
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.site_map import RunMaps
+from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
+from ansible_collections.foundation.testbed.tests.support.simulated_site import FLOATING, site
+from ansible_collections.foundation.testbed.tests.support.site_maps import listener, request, site_map
+from hypothesis import given
+from hypothesis import strategies as st
+
+pytestmark = pytest.mark.usefixtures("project")
+NGINX = "nginx.service"
+DROP_IN = "/etc/systemd/system/nginx.service.d/own.conf"
+ORIGINS = [
+    Origin(host="web1", verb="installed", name="nginx", place="web.yml:1"),
+    Origin(host="web1", verb="wrote", name=DROP_IN, place="web.yml:2", source="own.j2"),
+    Origin(host="web1", verb="created", name="/var/run/shop", place="web.yml:3"),
+    Origin(host="web1", verb="disabled", name="nginx", place="web.yml:4"),
+    *(
+        Origin(host=host, verb="wrote", name=name, place=f"lb.yml:{line}")
+        for host in ("lb1", "lb2")
+        for line, name in enumerate(["/opt/switch", "/etc/keepalived/a.conf", "/etc/haproxy/a.cfg"], 1)
+    ),
+]
+CRASH = {"type": "process", "action": "kill", "unit": "nginx", "nodes": ["web1"]}
+REBOOT = {"type": "power", "action": "reboot", "nodes": ["web1"]}
+KILLED = {"code": "killed", "status": 9, "result": "signal"}
+UNTIL_HEAL = Outage(from_s=2, to_s=12, proved_s=10, during=["one"], until_heal=True)
+
+
+def pause(unit, node):
+    return {"type": "process", "action": "pause", "unit": unit, "nodes": [node]}
+
+
+def scene(fault, kind, *, subject="own", nodes=("web1",), system=None, **parts):
+    """Return a failed run with one fault from 2 to 12 s. `nginx` has the properties of that unit on web1."""
+    condition = {"id": "one", "at": "2s", "for": "10s", **fault}
+    scenario = {"name": "run", "system": "own", "duration": "20s", "conditions": [condition]}
+    plan = Plan.model_validate(compile_plan("run", parse_model(Scenario, scenario, ""), site(**system or {})))
+    judged = JudgedFault(id="one", type=fault["type"], targets=[], proved=True)
+    judged.stayed_down = parts.get("stayed_down", {})
+    failure = Judgement(verdict="fail", kinds=[kind], subject=subject, nodes=list(nodes), summary="Seen.")
+    failure.at_s = parts.get("at_s")
+    lists = {key: parts.get(key, []) for key in ("outages", "holdings", "losses")}
+    results = Results(run="", scenario="", verdict="fail", judgements=[failure], faults=[judged], **lists)
+    exits = [
+        Exit(**{"unit": NGINX, "id": NGINX, "at_s": 3, "wall_ns": 0, "asked": False} | one)
+        for one in parts.get("exits", [])
+    ]
+    flows = [
+        request("load", "lb1/haproxy").model_copy(update={"via": FLOATING}),
+        *(request("lb1/haproxy", f"{host}/nginx") for host in ("web1", "web2")),
+        request("web1/nginx", "cache1/redis", "6379"),
+    ]
+    listeners = [listener(f"{host}/haproxy", "80") for host in parts.get("listening", ["lb1", "lb2"])]
+    known = site_map(plan.site.peer_groups, flows, listeners)
+    records = RunRecords(
+        plan=plan,
+        ledger=parts.get("ledger", []),
+        exits={"web1": NodeExits(exits=exits, oom_kills=[], unrecorded=[])},
+        operations=[
+            operation(number, number % parts.get("fails_every", 1) == 0) for number in range(20, 120)
+        ],
+        maps=RunMaps(baseline=known, before=known),
+    )
+    nginx = {"Id": NGINX, "Restart": "always", "DropInPaths": DROP_IN, **parts.get("nginx", {})}
+    web1 = next(node.address for node in plan.nodes if node.name == "web1")
+    mentions = {FLOATING: ["/opt/switch", "/etc/keepalived/a.conf"], web1: ["/etc/haproxy/a.cfg"]}
+    facts = dict.fromkeys(["lb1", "lb2"], HostFacts(mentions=mentions))
+    facts["web1"] = HostFacts(units={NGINX: nginx}, run_folders=["lock"])
+    lines = [LogLine(3.0, "web1", text, level_of(text)) for text in parts.get("log", [])]
+    return Scene(
+        plan, results, records, known, facts, ORIGINS, lambda node, _unit: lines if node == "web1" else []
+    )
+
+
+def operation(number, has_failed):
+    at_ns = number * 10**8
+    end = ("fail", "status 503") if has_failed else ("ok", None)
+    return Operation("g", number, 0, "c", "run", "", None, at_ns, at_ns + 1000, at_ns, None, *end, "main")
+
+
+def diagnosis_of(fault, kind, **keys):
+    return diagnose(scene(fault, kind, **keys), [kind]).get(kind)
+
+
+def after_crash(**keys):
+    keys = {"exits": [KILLED], **keys}
+    return diagnosis_of(CRASH, "not restarted", subject=NGINX, stayed_down={"web1": [NGINX]}, **keys)
+
+
+def after_boot(**keys):
+    ledger = [{"event": "unhealthy", "node": "web1", "abandoned": [NGINX]}]
+    return diagnosis_of(REBOOT, "server down", ledger=ledger, **keys)
+
+
+def holding(node, from_s=0, to_s=20):
+    return Holding(address=FLOATING, node=node, from_s=from_s, to_s=to_s)
+
+
+def test_a_missing_restart_policy_names_its_setting_its_template_and_a_remedy_for_the_whole_tier():
+    found = after_crash(nginx={"Restart": "no"})
+    assert found.why == ["systemd does not restart nginx after a crash (Restart=no)."]
+    assert found.where == [f"web.yml:2 wrote {DROP_IN} from own.j2"]
+    assert (found.remedy.settings, found.remedy.hosts) == (["Restart=on-failure"], ["web1", "web2"])
+
+
+@pytest.mark.parametrize(
+    "keys",
+    [
+        {"nginx": {"Restart": "on-failure"}},
+        {"nginx": {"Restart": ""}},
+        {"nginx": {"Restart": "no"}, "exits": []},
+        {"nginx": {"Restart": "no"}, "exits": [KILLED | {"asked": True}]},
+        {"nginx": {"Restart": "no"}, "exits": [KILLED | {"at_s": 15}]},
+        {"nginx": {"Restart": "no"}, "system": {"managed": ["nginx"]}},
+    ],
+)
+def test_the_restart_policy_is_not_blamed_without_proof_or_under_a_cluster_manager(keys):
+    found = after_crash(**keys)
+    assert (found.cause, found.remedy, found.why[0]) == ("", None, "Seen.")
+
+
+def test_a_clean_exit_needs_restart_always_and_an_excluded_status_needs_its_exclusion_lifted():
+    clean = after_crash(exits=[{"result": "success"}], nginx={"Restart": "on-failure"})
+    exited = {"code": "exited", "status": 68, "result": "exit-code"}
+    excluded = after_crash(exits=[exited], nginx={"RestartPreventExitStatus": "1 68"})
+    assert "after a clean exit (Restart=on-failure)" in clean.why[-1]
+    assert "status 68 (RestartPreventExitStatus=68)" in excluded.why[-1]
+    assert (clean.remedy.settings[0], excluded.remedy.settings[0]) == (
+        "Restart=always",
+        "RestartPreventExitStatus=",
+    )
+
+
+@given(st.sampled_from(["success", "exit-code", "signal", "core-dump", "timeout", "watchdog", "oom-kill"]))
+def test_each_restart_policy_covers_all_that_a_narrower_one_does(result):
+    covered = [
+        restarts_after(policy, result) for policy in ("no", "on-abort", "on-abnormal", "on-failure", "always")
+    ]
+    assert covered == sorted(covered)
+    assert restarts_after("on-success", result) != restarts_after("on-failure", result)
+
+
+def test_a_unit_is_called_not_enabled_only_if_nothing_has_started_it_since_the_boot():
+    disabled = {"UnitFileState": "disabled", "InactiveExitTimestampMonotonic": "0"}
+    found = after_boot(nginx=disabled)
+    assert (found.topic, found.where, found.remedy.settings) == (
+        Topic.NOT_ENABLED,
+        ["web.yml:4 disabled nginx"],
+        [],
+    )
+    assert after_boot(nginx=disabled | {"UnitFileState": "static"}).remedy is None
+    assert after_boot(nginx=disabled | {"InactiveExitTimestampMonotonic": "5"}).cause == ""
+    assert after_boot(nginx=disabled | {"UnitFileState": "enabled"}).cause == ""
+
+
+def test_a_missing_folder_comes_before_the_start_limit_that_it_leads_to():
+    gave_up = "nginx.service: Start request repeated too quickly."
+    found = after_boot(log=['[emerg] open() "/run/shop/pid" failed', gave_up])
+    assert (found.topic, found.where) == (Topic.RUN_FOLDER, ["web.yml:3 created /var/run/shop"])
+    assert found.remedy.settings[0] == "RuntimeDirectory=shop"
+    other = after_boot(log=["starting", '[emerg] open() "/run/lock/pid" failed', gave_up])
+    assert (other.topic, other.log) == (
+        Topic.START_LIMIT,
+        'nginx on web1: [emerg] open() "/run/lock/pid" failed',
+    )
+
+
+def test_a_dependent_gets_a_remedy_in_the_unit_that_it_needs():
+    keys = {
+        "system": {"units": {"lb": ["haproxy"], "web": ["nginx", "php"], "cache": ["redis"]}},
+        "subject": NGINX,
+        "ledger": [{"event": "revert", "node": "web1", "fault": "one", "left_down": [NGINX]}],
+        "exits": [{"result": "success", "asked": True}],
+    }
+    stop = {"type": "process", "action": "terminate", "hold": True, "unit": "php", "nodes": ["web1"]}
+    found = diagnosis_of(stop, "server down", nginx={"Requires": "a.target php.service"}, **keys)
+    assert "(Requires=php.service)" in found.why[0]
+    assert (found.remedy.unit, found.remedy.settings) == ("php.service", [f"Wants={NGINX}"])
+    assert diagnosis_of(stop, "server down", nginx={"Requires": "a.target"}, **keys).cause == ""
+
+
+def test_a_unit_with_a_hostile_name_gets_no_remedy():
+    assert after_crash(nginx={"Restart": "no", "Id": "{{ lookup('pipe', 'id') }}"}).remedy is None
+
+
+def of_balancer(holdings, outage=UNTIL_HEAL, unit="haproxy", **keys):
+    return diagnosis_of(pause(unit, "lb1"), "outage", outages=[outage], holdings=holdings, **keys)
+
+
+def test_an_address_that_stays_leads_to_the_files_that_name_it():
+    found = of_balancer([holding("lb1")])
+    assert found.why == [
+        f"lb1 kept {FLOATING} while haproxy on lb1 was paused, and no other host took it.",
+        "All requests failed for at least 10.0 s (status 503).",
+    ]
+    assert [line.split()[2] for line in found.where] == ["/etc/keepalived/a.conf,", "/opt/switch,"]
+    assert f"lb1 lost {FLOATING}" in of_balancer([holding("lb1", to_s=4)]).why[0]
+
+
+def test_an_address_is_not_blamed_if_the_fault_hit_no_entrance_or_it_moved_in_time():
+    moved = [holding("lb1", to_s=3), holding("lb2", 3)]
+    ended = UNTIL_HEAL.model_copy(update={"until_heal": False, "to_s": 9})
+    for found in (
+        of_balancer([holding("lb2")]),
+        of_balancer([holding("lb1")], unit="keepalived"),
+        of_balancer(moved, ended),
+    ):
+        assert (found.cause, FLOATING in " ".join(found.why)) == ("", False)
+
+
+def test_a_takeover_that_does_not_help_says_what_sets_the_new_holder_apart():
+    moved = [holding("lb1", to_s=3), holding("lb2", 3)]
+    assert of_balancer(moved).why[0] == f"lb2 took {FLOATING} over after 1.0 s."
+    assert "nothing listened on its port 80" in of_balancer(moved, listening=["lb1"]).why[0]
+    assert "already held and released" in of_balancer([holding("lb2", to_s=1), *moved]).why[0]
+
+
+def test_a_share_of_failing_requests_leads_to_the_balancer_and_all_of_them_do_not():
+    found = diagnosis_of(pause("nginx", "web1"), "outage", outages=[UNTIL_HEAL], fails_every=2)
+    assert found.why == [
+        "haproxy spreads the requests over nginx on web1 and web2.",
+        "While nginx on web1 was paused, 50 % of the requests failed for at least 10.0 s (status 503).",
+    ]
+    assert found.where[0].startswith("lb.yml:3 ")
+    assert diagnosis_of(pause("nginx", "web1"), "outage", outages=[UNTIL_HEAL]).cause == ""
+
+
+def test_an_outage_that_lasts_because_a_unit_stays_down_has_the_cause_of_that():
+    keys = {"stayed_down": {"web1": [NGINX]}, "exits": [KILLED], "nginx": {"Restart": "no"}}
+    found = diagnosis_of(CRASH, "outage", outages=[UNTIL_HEAL], **keys)
+    assert found.cause == after_crash(nginx={"Restart": "no"}).cause
+    ended = UNTIL_HEAL.model_copy(update={"until_heal": False})
+    assert diagnosis_of(CRASH, "outage", outages=[ended], **keys).remedy is None
+
+
+def test_a_single_host_is_named_and_an_outage_before_the_fault_is_not_put_down_to_it():
+    fault = pause("redis", "cache1")
+    assert diagnosis_of(fault, "outage", outages=[UNTIL_HEAL]).topic == Topic.SINGLE_HOST
+    early = UNTIL_HEAL.model_copy(update={"began_before": True})
+    assert diagnosis_of(fault, "outage", outages=[early]).topic is None
+
+
+@pytest.mark.parametrize(
+    ("from_s", "to_s", "words"),
+    [
+        (1.0, 1.9, "in the last 1.0 s before the fault"),
+        (4, 6, "from 2.0 to 4.0 s after"),
+        (1, 6, "of the run"),
+    ],
+)
+def test_lost_writes_are_placed_before_or_in_the_fault(from_s, to_s, words):
+    losses = [Loss(count=7, from_s=from_s, to_s=to_s)]
+    assert words in diagnosis_of(pause("redis", "cache1"), "lost writes", losses=losses).why[0]
+
+
+def test_two_holders_before_any_fault_are_said_to_need_none():
+    keys = {"subject": FLOATING, "nodes": ["lb1", "lb2"]}
+    early, late = (diagnosis_of(CRASH, "two holders", at_s=at_s, **keys) for at_s in (0.0, 13.0))
+    assert (early.why[1], early.cause) == ("No fault was needed for that.", late.cause)
+    assert late.why[1] != early.why[1]
+
+
+def test_a_violated_check_has_no_diagnosis():
+    assert diagnosis_of(CRASH, "check: all is paid") is None

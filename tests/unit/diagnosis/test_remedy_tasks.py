@@ -1,0 +1,87 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The tasks of a remedy are text that Ansible takes as it is, and that ansible-lint accepts."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import subprocess
+
+import pytest
+import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagnosis import (
+    UNIT_NAME,
+    Remedy,
+    Topic,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.remedies.tasks import (
+    file_name,
+    tasks_of,
+    tasks_text,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.manual import MISTAKES_GUIDE
+from hypothesis import given
+from hypothesis import strategies as st
+from pydantic import ValidationError
+
+REMEDIES = [
+    Remedy(name="enable", unit="redis-server.service", hosts=[]),
+    Remedy(
+        name="starts-app", unit="postgresql@15-main.service", hosts=[], unit_settings=["Wants=app.service"]
+    ),
+    Remedy(
+        name="restart",
+        unit="nginx.service",
+        hosts=[],
+        unit_settings=["StartLimitIntervalSec=0"],
+        service_settings=["Restart=always", "RestartPreventExitStatus="],
+    ),
+]
+
+
+@pytest.mark.slow
+def test_the_tasks_pass_the_strictest_profile_of_ansible_lint(tmp_path):
+    (tmp_path / "tasks").mkdir()
+    for remedy in REMEDIES:
+        (tmp_path / "tasks" / file_name(remedy)).write_text(tasks_text(remedy))
+    files = [str(path.relative_to(tmp_path)) for path in tmp_path.glob("tasks/*")]
+    command = [shutil.which("ansible-lint"), "--offline", "--strict", "--profile=production", *files]
+    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_a_drop_in_has_each_setting_in_its_section():
+    content = tasks_of(REMEDIES[2])[1]["ansible.builtin.copy"]["content"]
+    assert (
+        content == "[Unit]\nStartLimitIntervalSec=0\n[Service]\nRestart=always\nRestartPreventExitStatus=\n"
+    )
+
+
+@given(st.from_regex(UNIT_NAME, fullmatch=True), st.booleans())
+def test_any_name_of_a_unit_stays_text_in_the_tasks_and_gives_a_plain_file_name(unit, has_settings):
+    remedy = Remedy(name="a", unit=unit, hosts=[], unit_settings=[f"Wants={unit}"] if has_settings else [])
+    assert yaml.safe_load(tasks_text(remedy)) == tasks_of(remedy)
+    assert "{" not in tasks_text(remedy)
+    assert re.fullmatch(r"[\w-]+\.yml", file_name(remedy))
+
+
+@pytest.mark.parametrize(
+    "keys",
+    [
+        {"unit": "{{ x }}"},
+        {"unit": "../a"},
+        {"unit": "a\n"},
+        {"name": "../a"},
+        {"service_settings": ["ExecStartPre=reboot"]},
+        {"service_settings": ["Restart=no\nExecStartPre=reboot"]},
+    ],
+)
+def test_a_stored_remedy_can_carry_no_command_path_or_template(keys):
+    with pytest.raises(ValidationError):
+        Remedy(**{"name": "a", "unit": "a.service", "hosts": [], **keys})
+
+
+def test_the_guide_has_a_section_for_each_topic():
+    headings = re.findall(r"(?m)^## (.*)", MISTAKES_GUIDE.read_text())
+    assert [re.sub(r"[^a-z ]", "", heading.lower()).replace(" ", "-") for heading in headings] == list(Topic)

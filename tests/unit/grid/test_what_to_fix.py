@@ -1,0 +1,236 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A grid leads with what to fix, offers only remedies that have held, and says what has changed."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import grid_words, publish, words
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.certificates import (
+    simplest_of_each_cause,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.earlier_grids import (
+    given_grid,
+    latest_answers,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
+from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagnosis import (
+    Diagnosis,
+    Remedy,
+    Topic,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.changes import change_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.grid_results import (
+    CellResult,
+    CellState,
+)
+from ansible_collections.foundation.testbed.tests.support.simulated_grid import Simulation, space_of
+from ansible_collections.foundation.testbed.tests.support.simulated_site import site
+from hypothesis import given
+from hypothesis import strategies as st
+
+pytestmark = pytest.mark.usefixtures("project")
+HOSTILE = "<script>[a](b) | `<b>`"
+REMEDY = Remedy(name="restart", unit="nginx.service", hosts=["web1"], service_settings=["Restart=always"])
+NO_RESTART = Diagnosis(
+    title=f"nginx stays down {HOSTILE}",
+    cause="nginx not restarted",
+    why=[HOSTILE],
+    log=HOSTILE,
+    where=[HOSTILE],
+    topic=Topic.NOT_RESTARTED,
+    remedy=REMEDY,
+)
+STAYS_DOWN = {"failures": {"not restarted": "Down."}, "diagnoses": {"not restarted": NO_RESTART}}
+
+
+def grid_with(remedied=lambda _count: {}, outage_s=0.0, **settings):
+    """Run a grid in which nginx is not restarted; `remedied` gives the nth run with the remedy."""
+    runs = []
+
+    def changed(said, job):
+        if job.remedy:
+            runs.append(job)
+            return remedied(len(runs))
+        return (
+            STAYS_DOWN
+            if "nginx" in said and job.about.trial.purpose != "measure" and "paused" not in said
+            else {}
+        )
+
+    def cost(said, _job):
+        return outage_s if "haproxy" in said and "paused" in said else 0.0
+
+    space = space_of(only=["nginx", "haproxy", "crashed", "paused", "OOM kill"])
+    grid = Simulation(space, cost, changed, **settings)
+    grid.remedied_runs = runs
+    grid.text = words.terminal_text(grid.summary, "runs/a")
+    return grid
+
+
+def offered_files(grid):
+    publish._write_fixes(grid.summary, grid.folder / "fixes")
+    return [path.name for path in grid.folder.glob("fixes/*")]
+
+
+def test_cells_with_one_cause_are_one_finding_whose_remedy_is_offered_once_it_has_held_twice():
+    grid = grid_with()
+    (finding,) = grid.summary.findings
+    assert (len(finding.cells), finding.fix.has_held, finding.fix.cell) == (2, True, "web/nginx crashed")
+    assert [job.chain for job in grid.remedied_runs] == [1, 1]
+    assert offered_files(grid) == ["nginx-restart.yml"]
+    assert "runs/a/fixes/nginx-restart.yml" in grid.text
+    assert Summary.read(grid.folder).findings[0].fix == finding.fix
+
+
+def test_the_runs_with_a_remedy_never_count_for_the_grid():
+    grid = grid_with()
+    assert (grid.cell("web/nginx", "crashed").state, grid.summary.verdict) == (CellState.BROKEN, "fail")
+    assert grid.summary.totals.episodes == len(grid.jobs) - 2
+
+
+@pytest.mark.parametrize(
+    "remedied",
+    [
+        lambda count: STAYS_DOWN if count == 2 else {},
+        lambda _count: {"void": "starved machine", "reason": "Slow."},
+    ],
+)
+def test_a_remedy_that_fails_once_or_cannot_be_judged_is_not_offered(remedied):
+    grid = grid_with(remedied)
+    assert (grid.summary.findings[0].fix.has_held, offered_files(grid)) == (False, [])
+    assert "mistakes.md#a-service-is-not-restarted" in grid.text
+
+
+def test_no_remedy_is_tried_without_a_copy_or_after_an_interrupt():
+    alone = grid_with(labs=1)
+    assert (alone.remedied_runs, offered_files(alone)) == ([], [])
+    assert "needs a copy" in alone.text
+    interrupted = grid_with(stop_after=len(alone.jobs) + 1, number=2)
+    assert not interrupted.summary.findings[0].fix.has_held
+    assert "--resume" in interrupted.text
+
+
+def test_a_cell_that_broke_only_once_gets_no_trial():
+    seen = []
+
+    def once(said, _job):
+        seen.extend([said] if "nginx" in said and "crashed" in said else [])
+        return STAYS_DOWN if seen == [said] else {}
+
+    grid = Simulation(space_of(only=["nginx", "crashed"]), changed=once)
+    assert (grid.summary.findings[0].fix, any(job.remedy for job in grid.jobs)) == (None, False)
+
+
+def test_findings_of_one_kind_and_fault_stay_apart_if_the_facts_name_different_causes():
+    (finding,) = grid_with().summary.findings
+    other = finding.model_copy(update={"diagnosis": Diagnosis(cause="php not restarted")})
+    assert [one.name for one in simplest_of_each_cause([finding, other])] == [
+        "not-restarted",
+        "not-restarted-php-not-restarted",
+    ]
+
+
+def test_the_worst_finding_comes_first_and_the_grid_after_all_of_them():
+    grid = grid_with(outage_s=30.0)
+    for text in (
+        grid.text,
+        publish.page(grid.summary, grid.folder),
+        publish.markdown(grid.summary, "runs/a"),
+    ):
+        places = [
+            text.index(part) for part in ("haproxy paused", "nginx stays down", "Longest outage of each")
+        ]
+        assert places[0] < text.rindex("nginx stays down") and places[1] < places[2]
+        assert "episode" not in text.lower()
+
+
+def test_names_and_log_lines_stay_text_on_the_page_and_in_the_summary():
+    grid = grid_with()
+    page = publish.page(grid.summary, grid.folder)
+    assert ("<script>" in page, "`<b>`" in page, "<code>&lt;b&gt;</code>" in page) == (False, False, True)
+    assert "- log: \\<script>\\[a\\](b) \\| `<b>`" in publish.markdown(grid.summary, "runs/a")
+
+
+def test_excuses_are_folded_into_one_line_and_each_column_has_a_meaning():
+    remarks = {"Excused by a process fault (exit)": "haproxy died."}
+    grid = Simulation(space_of(site({"allow_outages": True})), changed=lambda *_: {"remarks": remarks})
+    page = publish.page(grid.summary, grid.folder)
+    assert "haproxy died." not in words.terminal_text(grid.summary, "runs/a")
+    assert page.index('<details id="excuses">') < page.index("haproxy died.")
+    assert set(grid_words.meanings(grid.summary.grid)) == {cell.column for cell in grid.summary.grid.possible}
+
+
+def compared(before_s, now_s, **keys):
+    grid_with(outage_s=before_s)
+    summary = {"earlier": latest_answers(Path("runs"), "own"), "fails_only_if_worse": True}
+    return grid_with(outage_s=now_s, number=2, summary=summary, **keys).summary
+
+
+def test_a_cell_says_what_it_was_and_the_summary_leads_with_that():
+    summary = compared(36.0, 2.0)
+    lines = publish.markdown(summary, "runs/a").split("\n\n")
+    assert lines[1:3] == [
+        "**Since 1-grid-own-1: 0 cells worse, 1 better.**",
+        "- better: lb/haproxy paused: 2.0 s (was 36.0 s ✗)",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("before_s", "now_s", "status"), [(30, 36, 0), (0, 4.5, 0), (2, 36, 10), (10, 60, 10)]
+)
+def test_the_flag_fails_only_on_a_broken_cell_that_has_become_worse(before_s, now_s, status):
+    summary = compared(before_s, now_s)
+    assert (summary.verdict, summary.status) == ("fail", status)
+    assert summary.model_copy(update={"fails_only_if_worse": False}).status == 10
+
+
+def test_the_flag_passes_neither_a_grid_that_ended_early_nor_one_without_a_baseline():
+    assert compared(0, 0, stop_after=6).status == 11
+    assert grid_with(number=3, summary={"fails_only_if_worse": True}).summary.status == 10
+
+
+def test_a_broken_cell_that_the_baseline_lacks_is_worse():
+    Simulation(space_of(only=["haproxy", "paused"]))
+    summary = {"earlier": latest_answers(Path("runs"), "own"), "fails_only_if_worse": True}
+    assert grid_with(number=2, summary=summary).summary.status == 10
+
+
+def test_a_baseline_is_a_folder_a_name_or_a_copy_of_its_file_and_nothing_else():
+    grid = grid_with()
+    Path("my baseline.json").write_bytes((grid.folder / "campaign.json").read_bytes())
+    forms = [
+        given_grid(given, Path("runs"), "own")
+        for given in (str(grid.folder), grid.folder.name, "my baseline.json")
+    ]
+    assert forms == [latest_answers(Path("runs"), "own")] * 3
+    for given_name, system in (
+        ("nothing", "own"),
+        ("", "own"),
+        ("my baseline.json", "other"),
+        ("roles/own/system.yml", "own"),
+    ):
+        with pytest.raises(InputError):
+            given_grid(given_name, Path("runs"), system)
+
+
+CELLS = st.builds(
+    CellResult,
+    table=st.just("units"),
+    place=st.just(1),
+    state=st.sampled_from([CellState.HELD, CellState.BROKE_ONCE, CellState.BROKEN]),
+    longest_s=st.floats(0, 130),
+    is_cut_short=st.booleans(),
+    lost=st.integers(0, 500),
+    kinds=st.lists(st.sampled_from(["outage", "lost writes"]), unique=True),
+)
+
+
+@given(CELLS, CELLS)
+def test_a_cell_equals_itself_and_is_better_only_if_the_way_back_is_worse(one, other):
+    assert change_of(one, one) == ""
+    assert change_of(one, other) != "better" or change_of(other, one) == "worse"
+    assert not (one.has_failed and not other.has_failed) or change_of(one, other) == "worse"
