@@ -115,8 +115,11 @@ def _certificate(finding: Finding, failure: FailureKind, space: Space) -> Certif
         )
         for fault in plan.faults
     ]  # fmt: skip
+    description = finding.descriptions[plan]
+    if description.diagnosis:  # a search tells its findings apart by the faults that they need
+        description = description._replace(diagnosis=description.diagnosis.model_copy(update={"cause": ""}))
     return Certificate(
-        kind=finding.kind, **finding.descriptions[plan]._asdict(), first_s=finding.first_s,
+        kind=finding.kind, **description._asdict(), first_s=finding.first_s,
         seen=failure.times_seen(finding), unexplained=failure.unexplained if finding.is_first else 0,
         cause=None if finding.cause is None else tuple(sorted(finding.cause)),
         retried=finding.confirming.total, drawn_faults=len(origin.faults), chained=finding.chained,

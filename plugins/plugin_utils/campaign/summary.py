@@ -181,8 +181,8 @@ class Certificate(BaseModel):
 
     @property
     def named_cause(self) -> str:
-        """The cause that the facts of its cells name; empty if they name none, or it has no cells."""
-        return self.diagnosis.cause if self.diagnosis and self.cells else ""
+        """The cause that the facts name; empty if they name none."""
+        return self.diagnosis.cause if self.diagnosis else ""
 
     @property
     def _cause_words(self) -> str:

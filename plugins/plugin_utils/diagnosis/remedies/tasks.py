@@ -66,15 +66,17 @@ class _Dumper(yaml.SafeDumper):
     """Writes a text of several lines as a block, and any other in double quotes if it needs some."""
 
     def choose_scalar_style(self) -> str:
-        if "\n" in self.event.value:  # type: ignore[attr-defined]
+        if isinstance(self.event, yaml.ScalarEvent) and "\n" in self.event.value:
             return "|"
-        return '"' if super().choose_scalar_style() else ""  # type: ignore[no-untyped-call]
+        return '"' if super().choose_scalar_style() else ""
 
 
 def tasks_text(remedy: Remedy) -> str:
     """Return the file with a remedy's tasks."""
     tasks = (yaml.dump([task], Dumper=_Dumper, sort_keys=False, width=1000) for task in tasks_of(remedy))
     comment = f"# Put these at the end of the role that sets up {short_name(remedy.unit)}.\n"
+    if not remedy.settings:
+        comment += "# If another task has `enabled: false` for it, change that task instead.\n"
     return f"---\n{comment}" + "\n".join(tasks)
 
 
