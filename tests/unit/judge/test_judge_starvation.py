@@ -18,6 +18,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules imp
     comeback,
     criteria,
     floating_addresses,
+    named_checks,
     outages,
     recovery_step,
 )
@@ -32,6 +33,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results
     NodeEvidence,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.sightings import Seen
 from ansible_collections.foundation.testbed.tests.support.applications import application, plan_for
 from ansible_collections.foundation.testbed.tests.support.machine_load import (
     FULL,
@@ -219,3 +221,16 @@ def test_no_readings_give_more_waiting_than_there_was_time():
         assert 0 <= waiting.within(LOAD) <= LOAD.length_s + 1e-6
 
     check()
+
+
+@pytest.mark.parametrize(
+    ("waiting", "expected"),
+    [(waits(0.05), "fail"), (waits(0.4), "fail"), (waits(0.95, 0, 30), "fail"), (waits(0.6, 30), "unknown")],
+    ids=["only others were busy", "starved", "starved only during the load", "severely starved"],
+)
+def test_a_check_that_stays_violated_is_excused_only_by_severe_waiting_after_the_load(waiting, expected):
+    evidence = run(waiting)
+    evidence.plan.checks = plan_for(application(eventually={"issued": "x"})).checks
+    same = {"name": "issued", "rule": "eventually", "node": NODE, "phase": "after", "result": "found"}
+    evidence.records.sightings = [Seen(**same, size=1, t_s=at_s) for at_s in (30, 40, 50, 60, 70)]
+    assert verdict(named_checks, evidence) == expected
