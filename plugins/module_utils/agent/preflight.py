@@ -12,7 +12,10 @@ from typing import Any
 from ..checks import system
 from ..fault import fault_class
 from ..linux.dpkg import STATUS, installed_packages, package_name
+from ..load.client_variables import without_values
 from ..management import cuts_management, ssh_connection
+from ..oci.installed import spec_of
+from ..oci.last_output import last_output
 from ..paths import STATE, run_of_unit
 from ..words import listed
 from . import heal, lock
@@ -39,9 +42,7 @@ def preflight(
             for reason in objections(fault["type"], fault["node"])
         ],
         "unhealthy": [
-            f"{name}: {answer['error'] or 'it reports that it is not healthy'}"
-            for name, answer in health.items()
-            if not answer["healthy"]
+            _unhealthy_words(name, answer) for name, answer in health.items() if not answer["healthy"]
         ],
         "health": health,
         "versions": {name: system.version(name) for name in systems},
@@ -78,6 +79,14 @@ def _healthy_soon(name: str, patience_s: float, short: bool) -> dict[str, Any]:
     while not (answer := system.status(name, short))["healthy"] and time.monotonic() < deadline:
         time.sleep(pause_s := min(1.5 * pause_s, 0.25))
     return answer
+
+
+def _unhealthy_words(name: str, answer: dict[str, Any]) -> str:
+    """Return why a system is not healthy, with the last output of its container if it has one."""
+    words = f"{name}: {answer['error'] or 'it reports that it is not healthy'}"
+    spec = spec_of(name)
+    output = last_output(spec) if spec else ""
+    return f"{words}. {without_values(output)}" if output else words
 
 
 def _lock() -> list[str]:

@@ -15,11 +15,13 @@ from .installed import FINISHED, HEALTH, PASSED, Spec, main_process
 POLL_S = 0.1
 # Without a health check or a client, only its age tells a container from one in a crash loop.
 STEADY_S = 2
+# A program may load for seconds before it crashes. Unlike a reset, a deployment has the time to see that.
+STARTED_S = 10
 # Docker's default interval.
 LATEST_FIRST_CHECK_S = 30
 
 
-def trouble(spec: Spec) -> str:
+def trouble(spec: Spec, steady_s: int = STEADY_S) -> str:
     """Return why the container is not healthy; empty if it is. A job is healthy once it has succeeded."""
     if spec["is_job"]:
         return "" if FINISHED.exists() else "the job has not succeeded"
@@ -33,8 +35,8 @@ def trouble(spec: Spec) -> str:
     if error := commands.hook_error():
         return error
     if not spec["health"]:
-        is_steady = spec["serves"] or time.clock_gettime(time.CLOCK_BOOTTIME) - process.started_s >= STEADY_S
-        return "" if is_steady else f"the container has not stayed up for {STEADY_S} s"
+        is_steady = spec["serves"] or time.clock_gettime(time.CLOCK_BOOTTIME) - process.started_s >= steady_s
+        return "" if is_steady else f"the container has not stayed up for {steady_s} s"
     last = read_json(HEALTH) or {}
     return str(last["error"]) if last.get("pid") == process.pid else "its health check has not run yet"
 

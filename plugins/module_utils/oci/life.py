@@ -4,10 +4,8 @@
 
 from __future__ import annotations
 
-import contextlib
 import os
 import signal
-import subprocess
 import sys
 import time
 from pathlib import Path
@@ -30,6 +28,7 @@ from .installed import (
     main_process,
     spec_of,
 )
+from .last_output import last_output
 from .units import HEALTH_UNIT, LONGEST_WAIT_S, ROOT_UNIT, hook_names, units
 
 UNITS = Path("/etc/systemd/system")
@@ -158,7 +157,7 @@ def _await_setup(spec: Spec, deadline: float) -> None:
     while not setup_message.has_arrived(spec) and time.monotonic() < deadline and not _has_ended():
         time.sleep(health.POLL_S)
     if not setup_message.has_arrived(spec):
-        raise RuntimeError(f"{spec['node']}: it has not sent setup_complete. {_last_lines(spec)}")
+        raise RuntimeError(f"{spec['node']}: it has not sent setup_complete. {last_output(spec)}")
 
 
 def wait(spec: Spec) -> None:
@@ -166,10 +165,12 @@ def wait(spec: Spec) -> None:
     check, began_s = spec["health"], time.monotonic()
     patience_s = check and check["start_period"] + check["retries"] * (check["interval"] + check["timeout"])
     deadline = began_s + (LONGEST_WAIT_S if spec["is_job"] else min(max(patience_s or 0, 60), LONGEST_WAIT_S))
-    while health.trouble(spec) and time.monotonic() < deadline and not _has_ended():
+    if not (check or spec["is_job"] or spec["serves"]):  # its last start may come just before the deadline
+        deadline += health.STARTED_S
+    while health.trouble(spec, health.STARTED_S) and time.monotonic() < deadline and not _has_ended():
         time.sleep(health.POLL_S)
-    if trouble := health.trouble(spec):
-        raise RuntimeError(f"{spec['node']}: {trouble}. {_last_lines(spec)}")
+    if trouble := health.trouble(spec, health.STARTED_S):
+        raise RuntimeError(f"{spec['node']}: {trouble}. {last_output(spec)}")
 
 
 def _has_ended() -> bool:
@@ -177,14 +178,6 @@ def _has_ended() -> bool:
         return False
     (state,) = service_units.show([UNIT])
     return not (state.wanted or state.job or state.active == "deactivating")
-
-
-def _last_lines(spec: Spec) -> str:
-    command = ["journalctl", "--lines=5", "--output=cat", f"--identifier={spec['node']}"]
-    with contextlib.suppress(OSError, subprocess.CalledProcessError):
-        command.append(f"--since=@{CONFIG.stat().st_mtime:.3f}")  # not the lines of an earlier container
-        return f"Its last output: {subprocess.check_output(command, errors='replace').strip()[-1000:]}"
-    return ""
 
 
 VERBS: dict[str, Callable[[Spec], None]] = {
