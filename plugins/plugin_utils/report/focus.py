@@ -25,6 +25,7 @@ MOST_WRITES, MOST_TERMS = 4, 3
 SHORTEST_VALUE = 3
 """A shorter value of a workload would be found in many lines that have nothing to do with it."""
 _CELL, _ID_COLUMN = re.compile(r"\w[\w@.:+-]*"), re.compile(r"(?i)(id|key|number|_no)$")
+_TABLE = re.compile(r"""(?i)\b(?:from|join)\s+([\w."`]+)""")
 Facts = dict[str, str]
 
 
@@ -35,6 +36,8 @@ class Focus:
     steps: dict[Event, Facts]
     terms: list[str] = field(default_factory=list)
     key: str | None = None
+    labels: list[str] = field(default_factory=list)
+    """If a term could be any number, the words that say what it stands for, such as `invoice`."""
 
     def distance(self, at_s: float) -> float:
         """Return the seconds between an instant and the nearest step."""
@@ -49,6 +52,13 @@ class Focus:
                     return True
                 place = text.find(term, place + 1)
         return False
+
+    def is_labelled_in(self, text: str) -> bool:
+        """Whether a text has a term after a label and at most one more word, as in `invoice_id=10`."""
+        if not self.labels:
+            return False
+        label = rf"(?i)(?:{'|'.join(self.labels)})[a-z_]*(?:\W{{1,4}}[a-z_]+)?\W{{0,4}}(?=\d)"
+        return any(self._pattern.match(text, found.end()) for found in re.finditer(label, text))
 
     @cached_property
     def _pattern(self) -> re.Pattern[str]:
@@ -112,6 +122,12 @@ def _of_check(course: Course, check: NamedCheck) -> Focus:
         focus = Focus({event: facts}, ids_in(check.output)[:1])
     else:
         focus = Focus({event: facts}, terms_in(rows, is_table=bool(planned and planned.sql)))
+    if (
+        planned
+        and planned.sql
+        and any(term.isdecimal() and not _is_distinctive(term) for term in focus.terms)
+    ):
+        focus.labels = _labels_of(planned.sql, rows[0].partition("|")[0])
     if command := command_behind(course.records.operations, check.output, focus.is_named_in):
         focus.steps.update([told_step(course, command)])
     return focus
@@ -127,6 +143,12 @@ def terms_in(rows: list[str], is_table: bool) -> list[str]:
         if terms := sorted(filter(_is_distinctive, dict.fromkeys(words)), key=len, reverse=True):
             return terms[:MOST_TERMS]
     return []
+
+
+def _labels_of(query: str, column: str) -> list[str]:
+    """Return the words in the names of a query's tables and of its first column, without their plural s."""
+    names = " ".join([*_TABLE.findall(query), column]).lower()
+    return [word.removesuffix("s") for word in re.findall("[a-z]{3,}", names)]
 
 
 def _is_distinctive(word: str) -> bool:

@@ -10,7 +10,7 @@ from bisect import bisect_left
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
-from itertools import accumulate, zip_longest
+from itertools import accumulate, islice, zip_longest
 
 from ..records.log_lines import LogLine
 from ..records.log_message import ERROR, FIELDS, INFO, WARNING, template_of
@@ -29,6 +29,8 @@ MOST_MORE = 200
 """The rows that are folded away below a story."""
 MOST_LINES, MOST_OPERATIONS = 2000, 500
 """The rows of a page's timeline."""
+MAX_ERROR_DELAY_S = 5.0
+"""An error may belong to an earlier line of its node for this long."""
 _CHANGE = re.compile(
     r"(?i)\b(corrupt\w*|exited|killed|started|stopped|shutting down|elected|promot\w+|demot\w+|failover"
     r"|switch-master|(^|(became|becomes|becoming|is now|lost|changed|new)( \w+)? )"
@@ -71,14 +73,18 @@ def trail_of(course: Course, focus: Focus, lines: Sequence[LogLine]) -> Trail:
     folded = [Event.of(*entry) for entry in fold_tracebacks(lines)]
     logged = [event for event in folded if event not in focus.steps]
     new = new_lines(folded, course.first_fault_s)
-    naming = [event for event in logged if focus.is_named_in(event.text)]
+    mentions = [event for event in logged if focus.is_named_in(event.text)]
+    naming = [event for event in mentions if focus.is_labelled_in(event.text)] or mentions
     events = [event for event in course.events() if event not in focus.steps]
     rows = [Row(event, "step", facts) for event, facts in focus.steps.items()]
     rows += _naming_rows(course, focus, naming)
+    if not focus.key:  # many operations use one key, so an error after it may be that of any
+        rows += [Row(error, "names") for error in _errors_after(rows, logged)]
     around = Focus({row.event: row.facts for row in rows if row.facts})
     events.sort(key=lambda event: around.distance(event.at_s))
     shown, named = {row.event for row in rows}, set(naming)
-    notable = [each for each in logged if each not in shown and (each in named or _is_notable(each))]
+    mentioned = set(mentions)
+    notable = [each for each in logged if each not in shown and (each in mentioned or _is_notable(each))]
     messages = _grouped(notable, around)
     if len(logged) <= FEW_LINES:
         rows += [Row(event, "names" if event in named else LOG) for event in logged if event not in shown]
@@ -141,6 +147,29 @@ def _naming_rows(course: Course, focus: Focus, naming: Sequence[Event]) -> list[
         at_s = rows[0].event.at_s
         rows[0].facts.update({"load": course.in_flight(at_s), **circumstances(course, at_s)})
     return rows
+
+
+def _errors_after(rows: Sequence[Row], logged: Sequence[Event]) -> list[Event]:
+    """Return the errors that follow the rows that name a term. An error seldom says what it was about."""
+    naming = {row.event for row in rows if row.style == "names"}
+    errors = (_next_error(logged, place) for place, event in enumerate(logged) if event in naming)
+    return [error for error in dict.fromkeys(errors) if error and error not in naming]
+
+
+def _next_error(logged: Sequence[Event], place: int) -> Event | None:
+    """Return the first error of a node after one of its lines, unless a line like that one comes first."""
+    line = logged[place]
+    template = template_of(line.text)
+    for event in islice(logged, place + 1, None):
+        if event.at_s > line.at_s + MAX_ERROR_DELAY_S:
+            break
+        if event.nodes != line.nodes:
+            continue
+        if template_of(event.text) == template:  # the node has turned to something else
+            break
+        if event.level == ERROR:
+            return event
+    return None
 
 
 def _is_notable(event: Event) -> bool:

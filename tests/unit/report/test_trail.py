@@ -102,6 +102,44 @@ def test_a_check_is_followed_by_its_first_result_however_often_one_line_repeats(
     assert [row.facts["request"] for row in rows if row.style == "step"] == ["SELECT id"]
 
 
+def story_of_invoice(course, invoice, *lines):
+    """Return the texts of a story's marked lines, and those of its other log lines."""
+    asked = {"name": "issued", "rule": "always"}
+    times = {"every_s": 1, "timeout_s": 1, "within_s": 1}
+    sql = "SELECT id FROM billing_invoices WHERE NOT issued"
+    course.plan.checks.named.append(PlannedCheck(**asked, **times, nodes=["n1"], sql=sql))
+    course.results.named_checks = [NamedCheck(**asked, verdict="fail", at_s=59, output=f"id\n{invoice}")]
+    logged = [LogLine(at_s, node, text, level_of(text)) for at_s, node, text in lines]
+    rows = trail_of(course, focus_of(course, "check: issued"), logged).rows
+    return [[row.event.text for row in rows if row.style == style] for style in ("names", "log")]
+
+
+@pytest.mark.parametrize(
+    "naming", ["issuing invoice 10", "GET /invoices/10/", "{'invoice_id': 10}", "saved Invoice object (10)"]
+)
+def test_a_short_number_is_marked_only_after_the_name_of_its_table_if_any_line_has_that(course, naming):
+    others = ["retrying in 10 s", '[10/Oct/2026] "POST /invoices HTTP/1.1" 201 10', "invoice 7 has 10 items"]
+    lines = [(20 + place, "n1", text) for place, text in enumerate([naming, *others])]
+    assert story_of_invoice(course, 10, *lines) == [[naming], others]
+
+
+def test_a_long_number_is_marked_wherever_it_stands(course):
+    texts = ["issuing invoice 1042", "sent 1042 by mail"]
+    assert story_of_invoice(course, 1042, (20, "n1", texts[0]), (21, "n1", texts[1])) == [texts, []]
+
+
+@pytest.mark.parametrize(
+    ("at_s", "node", "is_marked"),
+    [(20.5, "n1", True), (19.5, "n1", False), (20.5, "n2", False), (21.5, "n1", False), (27, "n3", False)],
+    ids=["follows", "comes before", "on another node", "after the next invoice", "much later"],
+)
+def test_the_error_that_follows_a_marked_line_is_marked_too(course, at_s, node, is_marked):
+    error = "ERROR Lost connection to server during query"
+    lines = [(20, "n1", "issuing invoice 10"), (21, "n1", "issuing invoice 11"), (20, "n3", "got invoice 10")]
+    marked, others = story_of_invoice(course, 10, *sorted([*lines, (at_s, node, error)]))
+    assert (error in marked, error in others) == (is_marked, not is_marked)
+
+
 def test_a_finding_from_a_crash_or_a_log_line_follows_that_and_not_an_anomaly_of_the_same_run(course):
     course.results.exits = [ServerExit(node="n2", server="etcd", at_s=20, verdict="fail", reason="Crashed.")]
     course.plan.logs.errors.append("oops")
