@@ -61,6 +61,11 @@ class Unit(BaseModel):
         return self.name.endswith(SERVICE) and not self.is_one_shot
 
     @property
+    def is_on_demand(self) -> bool:
+        """Whether a socket, a timer or a path starts it, and a boot does not."""
+        return self.is_triggered and not self.file_state.startswith(("enabled", "generated"))
+
+    @property
     def is_running(self) -> bool:
         """Whether it is a daemon with a process; it may still be starting."""
         return self.is_daemon and self.sub_state in ("running", "reload", "start", "start-post")
@@ -79,11 +84,16 @@ class Survey(BaseModel):
 
     @property
     def services(self) -> list[str]:
-        """The services that run because of the playbooks. A transient one could not be started again."""
+        """The services that run because of the playbooks.
+
+        A transient one could not be started again, and one that starts on demand need not run.
+        """
         return [
             unit.name
             for unit in self.units
-            if unit.is_running and unit.is_touched and not (unit.is_base or unit.is_transient)
+            if unit.is_running
+            and unit.is_touched
+            and not (unit.is_base or unit.is_transient or unit.is_on_demand)
         ]
 
     @property
