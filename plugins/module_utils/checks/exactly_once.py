@@ -35,7 +35,7 @@ def compare_ids(listing: str, own: Acknowledged, earlier: Acknowledged) -> Resul
     repeated = [one for one, count in counts.items() if count > 1]
     if missing or repeated:
         lines = ["; ".join(_totals(len(missing), len(repeated), len(expected), len(counts)))]
-        for one in (*missing[:MAX_SHOWN], *repeated[:MAX_SHOWN]):
+        for one in (*_first_and_last(missing), *_first_and_last(repeated)):
             origin = " of an earlier episode" if one.partition("-")[0] in earlier else ""
             state = f"there {counts[one]} times" if one in counts else "missing"
             lines.append(f"{one}{origin} is {state}")
@@ -43,6 +43,12 @@ def compare_ids(listing: str, own: Acknowledged, earlier: Acknowledged) -> Resul
     if not any(own.values()):
         return Result(UNDECIDED, "nothing was acknowledged, as no run of the load's command succeeded.")
     return Result(NOTHING)
+
+
+def _first_and_last(ids: list[str]) -> list[str]:
+    """Return the ids to name. Those at both ends show when a loss began and when it ended."""
+    half = MAX_SHOWN // 2
+    return ids if len(ids) <= MAX_SHOWN else [*ids[:half], *ids[-half:]]
 
 
 def _count_ids(listing: str, prefixes: Collection[str]) -> Counter[str]:

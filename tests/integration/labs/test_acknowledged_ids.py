@@ -65,7 +65,7 @@ def run(folder, load, status, conditions=()):
 def test_one_lost_or_doubled_order_fails_and_the_story_has_its_request(project, defect, state):
     for check in run(project, curl(defect), 10):
         _totals, violation = check["output"].splitlines()
-        assert violation.endswith(f"-7 is {state}")
+        assert f"-7 is {state} (acknowledged at " in violation
     page = (project / "runs/latest/report.html").read_text()
     assert "-7 was acknowledged" in page
     assert "&lt;b&gt;stored&lt;/b&gt; 7" in page

@@ -79,6 +79,11 @@ def test_a_violation_names_its_ids_and_those_of_earlier_episodes():
     ]
 
 
+def test_of_many_missing_ids_the_first_and_the_last_are_named():
+    _totals, *lines = compare(ids(range(10)), range(40)).output.splitlines()
+    assert [line.split()[0] for line in lines] == ids([*range(10, 15), *range(35, 40)])
+
+
 @pytest.mark.parametrize(("stored", "hint"), [([], "send $TESTBED_ID"), ([0, 0, 1, 1], "only once?")])
 def test_a_violation_by_every_id_asks_whether_the_check_is_right(stored, hint):
     assert hint in compare(ids(stored), [0, 1]).output

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
@@ -25,6 +26,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.sightin
 from ansible_collections.foundation.testbed.tests.support.applications import application, plan_for
 from ansible_collections.foundation.testbed.tests.support.machine_load import IDLE, readings
 from ansible_collections.foundation.testbed.tests.support.small_run import by_rule
+from ansible_collections.foundation.testbed.tests.support.tiny_histories import history
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -77,6 +79,21 @@ def test_the_result_follows_from_the_rule(rule, results, expected):
 def test_a_starved_machine_excuses_only_what_is_late():
     assert judged("eventually", None, 5, 5, 5, 5, machine=(0.1, 0.9, 0.0)).verdict == "unknown"
     assert judged("always", 5, machine=(0.1, 0.9, 0.0)).reason.endswith("It found: order 7")
+
+
+def test_the_ids_of_a_violation_have_the_times_at_which_they_were_acknowledged():
+    plan = plan_for(application(acknowledged={"c": "cat ids"}))
+    lines = ["totals", "ab-1 is missing", "cd-1 of an earlier episode is missing", "ab-2 is there 2 times"]
+    same = {"name": "c", "rule": "eventually", "node": "observer1", "phase": "after", "result": "found"}
+    sightings = [Seen(**same, output="\n".join(lines), t_s=at_s) for at_s in (0, 999)]
+    (sent,) = history(("run", None, 11, 12))
+    operations = [
+        replace(sent, value={"id": name, "status": status, "output": ""}, complete_ns=12_340_000_000)
+        for name, status in {"ab-1": 0, "ab-2": 7}.items()
+    ]
+    (check,) = by_rule(named_checks, plan, sightings=sightings, operations=operations).parts(NamedCheck)
+    assert check.output.splitlines() == [lines[0], "ab-1 is missing (acknowledged at 12.3 s)", *lines[2:]]
+    assert "acknowledged at 12.3 s" in check.reason
 
 
 def test_a_check_fails_just_if_it_found_something_and_passes_only_with_a_last_answer():

@@ -8,8 +8,10 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from ....module_utils.checks.receipts import is_receipt
 from ....module_utils.checks.sighting import ALWAYS, EVENTUALLY, FOUND, NOTHING, SOMETIMES, UNABLE, UNDECIDED
 from ....module_utils.words import counted, duration, listed
+from ...records.history import Operation
 from ...records.judgement import (
     CHECK,
     NO_ANSWER,
@@ -64,6 +66,8 @@ def _judge_check(
     last = {seen.node: seen for seen in own if seen.phase == AFTER}
     decisive = list(last.values()) if rule == EVENTUALLY else own
     found = next((seen for seen in decisive if seen.result == FOUND), None)
+    if found and planned and planned.lists_ids:
+        found = _with_acknowledgement_times(found, evidence.records.operations)
     unable = next((seen for seen in (last.values() if planned else own) if seen.result == UNABLE), None)
     unclear = next((seen for seen in last.values() if seen.result == UNDECIDED), None)
     is_seen = bool(found) or (rule != SOMETIMES and any(seen.result == NOTHING for seen in own))
@@ -106,6 +110,20 @@ def _judge_check(
     elif not is_seen:
         judgement.doubt = Doubt.NOT_CHECKED
     return judgement.model_copy(update={"title": f"{rule}: {name}", "subject": name, "part": check})
+
+
+def _with_acknowledgement_times(found: Seen, operations: Sequence[Operation]) -> Seen:
+    """Add to each line that starts with an id when this run has acknowledged that id."""
+    times_s = {
+        operation.value["id"]: operation.complete_ns / 1e9
+        for operation in operations
+        if is_receipt(operation.value) and operation.value["status"] == 0 and operation.complete_ns
+    }
+    lines = []
+    for line in found.output.splitlines():
+        at_s = times_s.get(line.partition(" ")[0])
+        lines.append(line if at_s is None else f"{line} (acknowledged at {at_s:.1f} s)")
+    return found.model_copy(update={"output": "\n".join(lines)})
 
 
 def _unexplained(errors: Sequence[Seen], evidence: RunEvidence) -> Seen | None:
