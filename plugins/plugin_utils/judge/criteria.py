@@ -178,8 +178,17 @@ def _holds_at_worst(wanted: PlannedCriterion, measured: Measurement) -> bool:
     return worst_case is not None and COMPARISONS[wanted.comparison](worst_case, wanted.threshold)
 
 
+def _shown_value(wanted: PlannedCriterion, measured: Measurement) -> float | None:
+    """Return the value as sentences have it, if that gives the same verdict as the exact one."""
+    if measured.value is None or measured.shown is None:
+        return measured.value
+    holds = COMPARISONS[wanted.comparison]
+    is_on_same_side = holds(measured.shown, wanted.threshold) == holds(measured.value, wanted.threshold)
+    return measured.shown if is_on_same_side else measured.value
+
+
 def _judged(wanted: PlannedCriterion, unit: str, measured: Measurement) -> JudgedCriterion:
-    name, value, reason = wanted.name, measured.value, measured.reason
+    name, value, reason = wanted.name, _shown_value(wanted, measured), measured.reason
     verdict: Verdict = "pass"
     if value is None or not math.isfinite(value):
         verdict, value = "unknown", None

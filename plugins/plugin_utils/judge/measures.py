@@ -54,7 +54,8 @@ class Measurement:
     """A number in the criterion's unit, or None and the reason why there is none.
 
     With a `doubt`, some data is missing: the number can fail the criterion, but not pass it, unless the
-    `worst_case` passes too. `example` shows what made it fail.
+    `worst_case` passes too. `example` shows what made it fail. `shown` is the number as sentences have
+    it; it replaces the exact one in the results, unless it is on the other side of the limit.
     """
 
     value: float | None
@@ -62,6 +63,7 @@ class Measurement:
     doubt: str = ""
     example: str = ""
     worst_case: float | None = None
+    shown: float | None = None
 
 
 def system_availability(evidence: Evidence) -> Measurement:
@@ -92,7 +94,7 @@ def longest_outage(evidence: Evidence) -> Measurement:
     if not outages.found:
         return Measurement(0.0)
     longest = max(outages.found, key=lambda outage: outage.proved_s)
-    measured = Measurement(longest.proved_s, example=_outage_words(longest))
+    measured = Measurement(longest.proved_s, example=_outage_words(longest), shown=longest.least_s)
     if cut_short := next((outage for outage in outages.found if outage.is_cut_short), None):
         what = "load" if cut_short.until_end else "fault"
         return replace(measured, doubt=f"{_outage_words(cut_short)} Let the {what} outlast longest_outage.")

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import math
+
 from pydantic import BaseModel
 
 from ...module_utils.words import counted
@@ -36,6 +38,16 @@ class Outage(BaseModel):
         return round(self.to_s - self.from_s, 3)
 
     @property
+    def is_vague(self) -> bool:
+        """Whether its length is given as a range."""
+        return self.length_s - self.proved_s >= VAGUE_S
+
+    @property
+    def least_s(self) -> float:
+        """The first figure in its `words`."""
+        return _rounded_up(self.proved_s if self.is_vague else self.length_s)
+
+    @property
     def is_cut_short(self) -> bool:
         """Whether it might have lasted longer, had the fault or the load gone on."""
         return self.until_heal or self.until_end
@@ -47,10 +59,15 @@ class Outage(BaseModel):
 
     def length_words(self, at_least: str) -> str:
         """Return the length; `at_least` marks that of an outage that was cut short."""
-        length = f"{self.length_s:.1f} s"
-        if self.length_s - self.proved_s >= VAGUE_S:
-            length = f"{self.proved_s:.1f} to {length}"
+        length = f"{_rounded_up(self.length_s):.1f} s"
+        if self.is_vague:
+            length = f"{self.least_s:.1f} to {length}"
         return f"{at_least} {length}" if self.is_cut_short else length
+
+
+def _rounded_up(seconds: float) -> float:
+    """Round up to a tenth, so that an outage never seems to be within a limit that it broke."""
+    return math.ceil(round(seconds * 1000) / 100) / 10
 
 
 class FaultCost(BaseModel):

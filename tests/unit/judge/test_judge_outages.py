@@ -26,6 +26,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules.com
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.warnings import plan_warnings
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.columns import Columns
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage import Outage
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import (
     FaultEvidence,
@@ -143,9 +144,33 @@ def test_an_outage_after_the_heal_fails_the_criterion_too():
     assert "after the heal of fault hit" in criterion.reason
 
 
+@pytest.mark.parametrize(("to_s", "length"), [(12.74, "8.8"), (9.02, "5.1"), (9.1, "5.1")])
+def test_an_outage_has_one_length_which_never_seems_to_be_within_a_limit_that_it_broke(to_s, length):
+    columns = at_rate(down((4, to_s)))
+    criterion = judged(plan_with(), columns)
+    assert criterion.reason.startswith(
+        f"longest_outage {length} s, allowed 5 s. An outage of {length} s began"
+    )
+    assert str(criterion.actual) == length
+    assert cost(plan_with(), columns).startswith(f"{length} s, ")
+
+
+def test_the_criterion_has_the_length_of_its_example_although_the_requests_prove_a_little_less():
+    columns = one_waiting_user(down((4, 14.3), how=(False, 0.3)))
+    criterion = judged(plan_with("curl app"), columns)
+    assert f"An outage of {criterion.actual:.1f} " in criterion.reason
+    assert Outage(from_s=0, to_s=34.6, proved_s=34.46).least_s == 34.6
+    assert Outage(from_s=0, to_s=34.6, proved_s=30.04).words == "30.1 to 34.6 s"
+
+
+def test_an_outage_within_its_limit_is_not_rounded_beyond_it():
+    criterion = judged(plan_with(criteria={"longest_outage": "2250ms"}), at_rate(down((4, 6.22))))
+    assert (criterion.verdict, criterion.actual) == ("pass", 2.22)
+
+
 def test_requests_that_wait_for_a_paused_server_are_an_outage_until_the_heal():
     columns = at_rate(lambda at_s: (True, 20.01 - at_s) if 4 <= at_s < 20 else WORKS)
-    assert cost(plan_with(fault=CRASH | {"action": "pause"}), columns) == "at least 15.0 s, 0 requests failed"
+    assert cost(plan_with(fault=CRASH | {"action": "pause"}), columns) == "at least 15.1 s, 0 requests failed"
 
 
 def test_a_fault_that_is_healed_before_the_allowed_time_proves_no_failover():
