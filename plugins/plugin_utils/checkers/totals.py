@@ -16,9 +16,10 @@ CLAUSES = {
 """For checks that count what was acknowledged."""
 
 
-def total_of(check: JudgedCheck) -> str:
-    """Return the clause, such as `549 of 965 acknowledged writes were lost`."""
-    kind, count = next(iter(check.kinds.items()), (UNNAMED, 0))
+def total_of(check: JudgedCheck, kind: str = "") -> str:
+    """Return the clause of a kind, by default the gravest: `549 of 965 acknowledged writes were lost`."""
+    kind = kind or next(iter(check.kinds), UNNAMED)
+    count = check.kinds.get(kind, 0)
     figures = check.detail.model_extra or {}
     only_read = figures.get(LOST_UNACKNOWLEDGED, 0) if kind == "lost" else 0
     acknowledged = count - only_read
@@ -31,7 +32,7 @@ def total_of(check: JudgedCheck) -> str:
                 count=acknowledged, total=total, things=things, were=were, duplicates=duplicates
             )
             return clause + _only_read_words(only_read, acknowledged)
-    keys = sum(one.kind == kind for one in check.anomalies)
+    keys = sum(one.kind == kind or kind in one.kinds for one in check.anomalies)
     if kind == UNNAMED:
         keys = len(check.detail.failed_keys) or keys
     clause = f"{KINDS.get(kind, kind)} in {keys} of {max(keys, check.detail.keys)} keys"

@@ -123,6 +123,15 @@ def judgement_of(check: JudgedCheck, is_one_of_several: bool = False) -> Judgeme
     return judgement
 
 
+def summary_of_kind(judgement: Judgement, kind: str) -> str:
+    """Return the sentence on one of a judgement's kinds. A checker's own summary is about its gravest."""
+    check = judgement.part
+    if not (isinstance(check, JudgedCheck) and check.anomalies):
+        return judgement.summary
+    kind_in_check = dict(zip(judgement.kinds, check.kinds, strict=False)).get(kind)
+    return as_sentence(total_of(check, kind_in_check)) if kind_in_check else judgement.summary
+
+
 def as_sentence(text: str) -> str:
     """Return a clause as a sentence."""
     return f"{text[:1].upper()}{text[1:]}".rstrip(".") + "."

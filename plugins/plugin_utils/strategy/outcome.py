@@ -13,6 +13,7 @@ from pydantic import BaseModel
 from ..diagnosis.diagnosis import Diagnosis
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
+from ..judge.checks import summary_of_kind
 from ..judge.excuses.starvation import STARVED_MACHINE
 from ..judge.faults import may_not_have_ended
 from ..judge.holdings import overlaps, unexplained
@@ -199,7 +200,7 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
         for kind, judgement in (other for other in others if other[0] != gravest):
             together = f"Seen together with {title_of(gravest)}. {judgement.reason}"
             also.setdefault(kind, printable(together, LONGEST_SENTENCE))
-            headlines.setdefault(kind, printable(judgement.summary, LONGEST_SENTENCE))
+            headlines.setdefault(kind, printable(summary_of_kind(judgement, kind), LONGEST_SENTENCE))
             if judgement is not first:
                 separate.add(kind)
     if results.verdict == "fail" and not failures:

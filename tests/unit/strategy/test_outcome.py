@@ -137,6 +137,19 @@ def test_each_check_and_the_servers_name_their_gravest_failure():
     )
 
 
+@pytest.mark.parametrize(("is_one_of_several", "ending"), [(False, ""), (True, " of c")])
+def test_each_kind_of_anomaly_has_a_headline_about_that_kind(is_one_of_several, ending):
+    anomalies = [
+        small_run.anomaly("a", kind="lost", kinds={"lost": 20, "stale": 9}),
+        small_run.anomaly("b", kind="stale"),
+    ]
+    check = small_run.check("fail", anomalies=anomalies, detail={"keys": 5, "acknowledged_writes": 146})
+    judgement = judgement_of(check, is_one_of_several).model_copy(update={"rule": "history"})
+    outcome = outcome_of(small_run.results("fail", judgements=[judgement]), RunRecords())
+    assert outcome.describe(f"lost{ending}").headline == "20 of 146 acknowledged writes were lost."
+    assert outcome.describe(f"stale{ending}").headline == "Stale reads in 2 of 5 keys (10 in total)."
+
+
 def test_eventual_writes_that_are_missing_on_a_starved_machine_are_a_hang(tmp_path):
     records = read_run(write_run(tmp_path, Shape(**SHORT, stale=True)))
     records.plan.criteria = [small_run.criterion("data_consistency", 1.0)]
