@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import os
+import shlex
 import shutil
 import time
 from collections.abc import Sequence
@@ -89,7 +90,12 @@ def _read(path: Path, miss: float) -> Regression:
     parsed, (data, source) = load_scenario(path), read_source(path, path.name)
     if parsed.finding is None:
         raise source.refused(
-            Mistake("finding", "is required but missing", allowed="a scenario that `testbed search` wrote")
+            Mistake(
+                "finding",
+                "is required but missing",
+                allowed="a file that `testbed search` wrote into findings/, which says how often it fails",
+                advice=f"for any other scenario, use `testbed run {shlex.quote(os.path.relpath(path))}`",
+            )
         )
     if parsed.expect:
         raise source.refused(

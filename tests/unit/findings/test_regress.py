@@ -178,7 +178,7 @@ def test_any_failure_fails_it_and_is_named(choose, kind, start):
     ("keys", "message"),
     [
         ({"miss": "5"}, "miss: given '5'"),
-        ({"finding": None}, "finding: is required but missing"),
+        ({"finding": None}, r"finding: is required but missing.* use `testbed run \S+\.yml`"),
         ({"finding": {"kind": "lost", "failed": 3, "runs": 2}}, "finding.failed: given 3"),
         ({"system": "other"}, "has no finding for etcd"),
     ],
