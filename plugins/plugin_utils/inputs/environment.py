@@ -13,9 +13,10 @@ USERS_ENVIRONMENT = "TESTBED_USERS_ENVIRONMENT"
 PLAYBOOK_VARIABLES = "TESTBED_PLAYBOOK_VARIABLES"
 """Set in the environment by `testbed run`: the values of its option -e, as JSON. No record has them."""
 # Without a folder of playbooks, Ansible reads the `host_vars` of the current one: the original addresses.
+# Nothing can be put into /proc. With a folder of the collection, Ansible warns of a default collection.
 WITHOUT_USERS_FILES = {
     "ANSIBLE_CONFIG": str(Path(__file__).with_name("no_settings.cfg")),
-    "ANSIBLE_PLAYBOOK_DIR": str(Path(__file__).parent),
+    "ANSIBLE_PLAYBOOK_DIR": "/proc",
 }
 
 

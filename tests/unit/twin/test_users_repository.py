@@ -86,6 +86,14 @@ def test_only_the_users_ansible_gets_the_users_settings(home, monkeypatch):
     assert {name for name in users_environment() if "ANSIBLE" in name} == {"ANSIBLE_SSH_ARGS"}
 
 
+def test_the_testbeds_ansible_has_a_folder_of_playbooks_without_variables_and_outside_the_collection(home):
+    """In an installed collection, Ansible would warn that it runs with a default collection."""
+    write(home, {"cluster.yml": "twin:\n"})
+    folder = Path(environment(home)["ANSIBLE_PLAYBOOK_DIR"]).resolve()
+    assert folder.is_dir() and not any(folder.glob("*_vars"))
+    assert not folder.is_relative_to(Path(__file__).resolve().parents[3])
+
+
 @pytest.mark.parametrize(
     ("name", "content", "expected"),
     [
