@@ -46,7 +46,7 @@ def _head(plan: Plan, settings: Settings | None) -> Iterator[str]:
     scenario = plan.scenario
     yield (
         f"scenario  {printable(scenario.title)} ({scenario.name}), seed {plan.seed}, "
-        f"{plan.duration_s:g} s{scale_words(plan)} on {len(plan.nodes)} nodes of {plan.testbed_id}"
+        f"{_duration_words(plan)}{scale_words(plan)} on {len(plan.nodes)} nodes of {plan.testbed_id}"
     )
     if scenario.options:
         yield "options   " + ", ".join(f"{name}={value}" for name, value in scenario.options.items())
@@ -62,6 +62,12 @@ def _head(plan: Plan, settings: Settings | None) -> Iterator[str]:
             yield f"values    {size(part.value_size)} in each write"
         yield from _left_out(part)
     yield from (f"clients   {printable(line)}" for line in settings_words(settings or {}))
+
+
+def _duration_words(plan: Plan) -> str:
+    """Return how long a run takes. With a playbook, the plan has only a limit."""
+    length = f"{plan.duration_s:g} s"
+    return f"until the playbook ends (at most {length})" if plan.playbooks else length
 
 
 def _left_out(part: PlannedLoad) -> Iterator[str]:

@@ -27,6 +27,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.playboo
     RunTask,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
+from ansible_collections.foundation.testbed.plugins.plugin_utils.report.timeline import overview
 from ansible_collections.foundation.testbed.tests.support.applications import (
     KILL,
     application,
@@ -145,6 +146,11 @@ def test_ansibles_cpu_time_may_excuse_failed_requests_only_if_the_answers_were_s
     for latency_s, harmless_s in ((0.02, 20), (0.4, 0)):
         columns = SimpleNamespace(latency_s=np.full(9, latency_s), answered=np.full(9, True))
         assert harmless_cpu_s(runs, planned(cluster), columns) == harmless_s
+
+
+def test_a_run_with_a_playbook_announces_its_duration_as_a_limit(cluster):
+    assert ", until the playbook ends (at most 600 s) on " in overview(planned(cluster)).splitlines()[0]
+    assert ", 600 s on " in overview(plan_for(cluster, duration="10m", conditions=[KILL])).splitlines()[0]
 
 
 def test_a_plan_is_read_with_its_real_ends_and_a_damaged_record_of_them_is_an_error(cluster):
