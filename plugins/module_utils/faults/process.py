@@ -23,7 +23,10 @@ from ..linux.managed_units import managed_units
 from ..linux.processes import Process
 from ..mistake import Mistake
 from ..oci import inside
+from ..oci.installed import UNIT as CONTAINER_UNIT
+from ..services import short_name
 from ..values import Parameter, choice, flag, many, not_allowed
+from ..words import listed
 from . import _paused, _process_units, _start_ban
 from ._process_hits import Hits
 from ._process_markers import ACTIVE, Keeper, held, marker_name
@@ -238,7 +241,11 @@ class ProcessFault(Fault):
     @staticmethod
     def happened(params: Mapping[str, Any], nodes: str, were: str) -> str:
         """Describe the fault for the report."""
-        return f"the system on {nodes} was {HAPPENED[params['action']]}"
+        names = [short_name(name) for name in params.get("unit") or () if name != CONTAINER_UNIT]
+        if params.get("program"):
+            names = [params["program"]]
+        verb = "were" if len(names) > 1 else "was"
+        return f"{listed(names) or 'the system'} on {nodes} {verb} {HAPPENED[params['action']]}"
 
     @staticmethod
     def plan(params: dict[str, Any], targets: Targets) -> dict[str, dict[str, Any]]:

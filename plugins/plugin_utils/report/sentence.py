@@ -36,7 +36,8 @@ def sentence(results: Results, plan: Plan | None) -> str:
     plan = plan and as_applied(plan, results.faults)
     system, faults = (plan.scenario.system, plan.faults) if plan else ("The system", [])
     if not results.anomalies and (down := [one for one in results.down if one.verdict == "fail"]):
-        return f"{down[0].server} on {listed([one.node for one in down])} did not come back{_in_run(faults)}."
+        nodes = [one.node for one in down if one.server == down[0].server]
+        return f"{down[0].server} on {listed(nodes)} did not come back{_in_run(faults)}."
     if not results.anomalies and (crashed := [one for one in results.exits if one.verdict == "fail"]):
         nodes = list(dict.fromkeys(one.node for one in crashed if one.server == crashed[0].server))
         return f"{crashed[0].server} on {listed(nodes)} crashed{_in_run(faults)}."

@@ -389,3 +389,37 @@ def test_an_eventual_write_is_not_lost_while_it_may_still_arrive(run, kind, arri
         detail=CheckDetail(keys=2, failed_keys=["k"]),
     )  # fmt: skip
     assert judged([failed]).verdict == verdict
+
+
+@pytest.mark.parametrize(
+    ("has_tiers", "units", "server"),
+    [
+        (True, {"abandoned": ["redis.service"]}, "redis"),
+        (True, {}, "site"),
+        (False, {"abandoned": ["redis.service"]}, "site"),
+        (True, {"abandoned": ["side.service"], "system": "other"}, "other"),
+        (True, {"abandoned": ["container.service"]}, "site"),
+        (False, {"exited": ["container.service"]}, "site"),
+    ],
+)
+def test_a_unit_of_a_tier_that_did_not_come_back_is_named_but_not_that_of_a_container(
+    run, has_tiers, units, server
+):
+    records, judged = run
+    records.plan.scenario.system = "site"
+    records.plan.logs.units_by_node = {"n1": ["redis.service"]} if has_tiers else {}
+    records.ledger.append({"node": "n1", "event": "unhealthy", "waited_s": 30.0, **units})
+    results = judged()
+    (failure,) = (judgement for judgement in results.judgements if judgement.rule == "comeback")
+    assert failure.summary.startswith(f"{server} on n1 did not come back")
+    assert "container" not in failure.summary
+    assert failure.subject == units.get("system", "site")
+    assert sentence(results, records.plan).startswith(f"{server} on n1 did not come back")
+
+
+def test_the_sentence_names_only_the_nodes_on_which_its_unit_did_not_come_back(run):
+    records, judged = run
+    units = {"n1": ["redis.service"], "n2": ["nginx.service"], "n3": ["redis.service"]}
+    records.plan.logs.units_by_node = units
+    records.ledger += [{"node": node, "event": "unhealthy", "abandoned": units[node]} for node in units]
+    assert sentence(judged(), records.plan).startswith("redis on n1 and n3 did not come back")

@@ -72,6 +72,19 @@ def test_a_fault_is_said_with_units(given_fault, detail, happened, state):
     assert given_fault.kind.node_becomes(given_fault.params) == state
 
 
+@pytest.mark.parametrize(
+    ("params", "happened"),
+    [
+        ({"unit": ["nginx.service"]}, "nginx on n1 was killed"),
+        ({"unit": ["nginx.service", "php8.2-fpm.service"]}, "nginx and php8.2-fpm on n1 were killed"),
+        ({"unit": ["patroni.service"], "program": "postgres"}, "postgres on n1 was killed"),
+        ({"unit": ["container.service"]}, "the system on n1 was killed"),
+    ],
+)
+def test_a_process_fault_names_what_it_hit(params, happened):
+    assert fault_words.happened(fault("process", action="kill", **params)) == happened
+
+
 def test_the_states_that_a_fault_goes_by_are_said():
     """Regression: the text left out these states."""
     states = {

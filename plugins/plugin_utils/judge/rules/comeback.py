@@ -6,6 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ....module_utils.oci.installed import UNIT as CONTAINER_UNIT
+from ....module_utils.services import short_name
 from ....module_utils.words import duration
 from ...inputs.printable import printable
 from ...records.judgement import (
@@ -37,20 +39,25 @@ def _down(entry: Entry, evidence: RunEvidence) -> Judgement:
     node = entry["node"]
     system = printable(entry.get("system") or evidence.plan.scenario.system, 100)
     exited = [printable(unit, 100) for unit in entry.get("exited") or ()]
+    abandoned = [printable(unit, 100) for unit in entry.get("abandoned") or ()]
+    has_tiers = bool(evidence.plan.logs.units_by_node) and system == evidence.plan.scenario.system
+    # The name of a system with tiers does not say which of its services is down.
+    culprits = exited or (abandoned if has_tiers else [])
+    name = next((short_name(unit) for unit in culprits if unit != CONTAINER_UNIT), system)
     server = DownServer(
-        node=node, server=exited[0].removesuffix(".service") if exited else system, exited=bool(exited),
+        node=node, server=name, exited=bool(exited),
         waited_s=number(entry.get("waited_s"), 0.0), error=printable(entry.get("error") or "", 200),
         lines=evidence.records.last_lines.get(node, []), verdict="fail", reason="",
     )  # fmt: skip
     what = "it was started, and exited again"
-    abandoned = [printable(unit, 100) for unit in entry.get("abandoned") or ()]
     if not exited:
         error = f" ({server.error})" if server.error else ""
         what = f"it was still unhealthy {duration(server.waited_s)} after the end{error}"
         if abandoned:
-            what += f", and nothing was going to start {abandoned[0]}"
+            unit = "it" if abandoned[0] == CONTAINER_UNIT else abandoned[0]
+            what += f", and nothing was going to start {unit}"
     return of_part(
-        server, f"{server.server} on {node} comes back",
+        server, f"{short_name(exited[0]) if exited else system} on {node} comes back",
         summary=f"{server.server} on {node} did not come back: {what}.",
         evidence=f"Its last log line: {server.lines[-1]}" if server.lines else "",
         kinds=[SERVER_DOWN], symptom=Symptom.STAYS_DOWN if exited else Symptom.NOT_RECOVERED,
