@@ -32,14 +32,14 @@ def summary(results: Results, plan: Plan | None, run: Mapping[str, Any]) -> str:
     name, command = results.run.replace("`", "'"), run.get("command", "").replace("```", "'''")
     parts = [
         f"## {MARKS[results.verdict].split()[0]} {VERDICT_WORDS[results.verdict]}: {plain(title)}",
-        f"**{plain(sentence(results, plan))}**",
+        f"**{with_code(sentence(results, plan))}**",
         bullets([without_rows(reason, results, plan) for reason in further_reasons(results)]),
         bullets(results.notes),
         *(
             f"**violated: {plain(check)}**\n\n{rows_table(found.first())}"
             for check, found in found_rows(results, plan).items()
         ),
-        f"**Aborted.** {plain(results.aborted)}" if results.aborted else "",
+        f"**Aborted.** {with_code(results.aborted)}" if results.aborted else "",
         table(("criterion", "required", "measured", "verdict"), _criteria(results)),
         table(("fault", "from, s", "to, s", "outage", "recovery", "proof"), _faults(results, plan)),
         bullets([f"Holders of {line}" for line in holder_lines(results)]),
