@@ -28,6 +28,7 @@ from ..services import short_name
 from ..values import Parameter, choice, flag, many, not_allowed
 from ..words import listed
 from . import _paused, _process_units, _start_ban
+from ._process_effect import PAUSE_LOOK_S, Effect, own_unit
 from ._process_hits import Hits
 from ._process_markers import ACTIVE, Keeper, held, marker_name
 from ._process_words import interval, pattern, program_name, unit
@@ -42,12 +43,8 @@ HAPPENED = {
 # Parameters that only some actions have.
 ONLY_FOR = {"hold": ("kill", "terminate"), "interval": ("crash_loop",)}
 DEFAULT_INTERVAL_S = 1.0
-# Seconds between two searches for new processes to stop.
-PAUSE_LOOK_S = 0.05
 # A shorter hold, or any in a search, only stops its units: systemd is slow to load a drop-in.
 SHORTEST_BAN_S = 1.0
-# How many processes the ledger lists; it counts all.
-NAMED = 10
 # Seconds after the end within which every unit that ran before must run again.
 RECOVERY_S = 15.0
 # The most seconds for which a unit that is still stopping postpones that. By default, systemd waits 90 s.
@@ -55,11 +52,6 @@ LONGEST_STOP_S = 95.0
 # Seconds between two looks at units that should run again: usually, and while one is still stopping.
 RECOVERY_LOOK_S = 0.1
 STOPPING_LOOK_S = 0.5
-
-
-def own_unit(process: Process) -> bool:
-    """Whether a process belongs to a service that can restart it."""
-    return process.unit.endswith(".service") and not processes.PROTECTED_UNITS.fullmatch(process.unit)
 
 
 class ProcessFault(Fault):
@@ -397,81 +389,29 @@ class ProcessFault(Fault):
         if self.hold:
             self._told_to_stop.wait(RECOVERY_S)
         now = {state.name: state for state in service_units.show(list(self.before))}
-        hit, alive = self.hits.latest(), self.hits.alive()
-        evidence: dict[str, Any] = {
-            "hit": self.hits.count,
-            "alive": alive,
-            "without_unit": sum(not own_unit(process) for process in hit),
-            "processes": [process.as_record() for process in hit[-NAMED:]],
-            "units": {name: self._figures(self.before[name], state) for name, state in now.items()},
-        }
-        judge = {"pause": self._paused, "crash_loop": self._looping, "restart": self._restarted}
-        if self.hold:
-            evidence.update(self._held_down(now))
-        elif self.action in judge:
-            evidence.update(judge[self.action](now))
-        else:
-            done = self.hits.count > 0 and not alive
-            evidence.update({"present": done or self.action == "terminate", "effective": done})
-        if stopping := self._being_stopped(now):
-            evidence["stopping"] = stopping
+        effect = Effect(self.hits, self.before, now)
+        evidence = {**effect.figures(self.began_s), **self._proof(effect)}
         evidence["present"] = evidence["present"] and self.marker.exists()
         return evidence
 
-    def _being_stopped(self, now: Mapping[str, service_units.UnitState]) -> list[str]:
-        """Return the units that are shutting down in good order because of this fault, which takes time."""
-        has_terminated = self.action == "terminate" and self.hold and self.hits.count > 0
-        if has_terminated or self.action == "restart":
-            return _process_units.being_stopped(self.before, now)
-        return []
-
-    def _figures(self, before: service_units.UnitState, now: service_units.UnitState) -> dict[str, Any]:
-        back_s = now.active_at_s - (self.hits.last_round_s or self.began_s)
-        restarts = now.restarts - before.restarts
-        return {
-            "state": f"{now.active} ({now.sub})",
-            "main_pid": now.main_pid,
-            "restarts": restarts if restarts >= 0 else now.restarts,
-            "back_s": round(back_s, 3) if back_s > 0 and now.active == "active" else None,
-        }
-
-    def _held_down(self, now: Mapping[str, service_units.UnitState]) -> dict[str, Any]:
-        guarded = _start_ban.is_banned(self.name, now)
-        if self.is_managed:  # its manager may start it again at any time
-            has_ended = not self.hits.alive() or bool(self._being_stopped(now))
-            return {"present": True, "effective": self.hits.count > 0 and has_ended, "guarded": guarded}
-        at_work = {process.unit for process in self._still_at_work()}
-        dead = not at_work  # a busy systemd may not have begun the job that stops a unit
-        down = all(not state.wanted or (state.job and dead) for state in now.values())
-        present = down and (guarded or not self.bans)
-        effective = at_work.issubset(self._being_stopped(now))
-        return {"present": present, "effective": effective, "guarded": guarded}
-
-    def _paused(self, now: Mapping[str, service_units.UnitState]) -> dict[str, Any]:
-        """Check that all processes are stopped, except new ones that the keeper has not had time to stop."""
-        started_s = time.clock_gettime(time.CLOCK_BOOTTIME) - 4 * PAUSE_LOOK_S
-        running = [p for p in self._targets() if not p.stopped and p.started_s < started_s]
-        set_going = self.hits.take_set_going()
-        keeps = self.keeper is not None and self.keeper.is_alive()
-        return {
-            "present": keeps and not running and not set_going,
-            "effective": bool(self.hits.seen_stopped),
-            "stopped": len(self.hits.seen_stopped),
-            "set_going": set_going,
-            "looks": dict(self.hits.looks),
-        }
-
-    def _looping(self, now: Mapping[str, service_units.UnitState]) -> dict[str, Any]:
-        late_s = time.monotonic() - self.hits.last_round_s - float(self.program["interval_s"])
-        keeps = self.keeper is not None and self.keeper.is_alive() and late_s < 1.0
-        return {"present": keeps, "effective": self.hits.count > 0, "rounds": self.hits.rounds}
-
-    def _restarted(self, now: Mapping[str, service_units.UnitState]) -> dict[str, Any]:
-        anew = {name: state.invocation != self.before[name].invocation for name, state in now.items()}
-        under_way = all(anew[name] or state.job for name, state in now.items())
-        unfinished = {name for name in now if not anew[name]}
-        unfinished.update(process.unit for process in self.hits.latest() if processes.lives(process))
-        return {"present": under_way, "effective": unfinished.issubset(self._being_stopped(now))}
+    def _proof(self, effect: Effect) -> dict[str, Any]:
+        """Return whether the fault is `present` and `effective`, by the rule of its action."""
+        if self.hold:
+            has_terminated = self.action == "terminate" and self.hits.count > 0
+            stopping = effect.being_stopped() if has_terminated else []
+            guarded = _start_ban.is_banned(self.name, effect.now)
+            if self.is_managed:
+                proof = effect.of_managed_hold(stopping)
+            else:
+                proof = effect.of_hold(stopping, self._still_at_work(), lacks_ban=self.bans and not guarded)
+            return {**proof, "guarded": guarded}
+        if self.action == "pause":
+            return effect.of_pause(self.keeper)
+        if self.action == "crash_loop":
+            return effect.of_crash_loop(self.keeper, float(self.program["interval_s"]))
+        if self.action == "restart":
+            return effect.of_restart()
+        return effect.of_signal(may_be_survived=self.action == "terminate")
 
     @staticmethod
     def revert(undo: dict[str, Any]) -> list[str]:
