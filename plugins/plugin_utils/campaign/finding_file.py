@@ -23,10 +23,10 @@ from ..inputs.validation import InputError, problems_of
 from ..records.run_records import write_text
 from ..strategy.outcome import title_of
 from ..system.systems import read_system
-from . import words
+from . import finding_words
 from .episode import scenario_text
 from .finding_secrets import with_secret_variables
-from .summary import Certificate, Summary
+from .summary import RECORDS, Certificate, Summary
 
 
 class _Scenario(BaseModel):
@@ -50,7 +50,7 @@ def read_scenario(records: Path) -> dict[str, Any]:
 
 def write_finding(finding: Certificate, summary: Summary, folder: Path, findings_dir: Path) -> None:
     """Write the scenario and the report of a failing run, and complete the finding."""
-    records = folder / words.RECORDS / finding.records
+    records = folder / RECORDS / finding.records
     hits = [tuple(hit) for hit in finding.cause or ()]
     cause = f" by {finding.named_cause or hits!r}" if finding.is_further else ""
     mark = f"# {finding.kind!r}{cause}, found by {summary.run!r}\n"
@@ -61,7 +61,7 @@ def write_finding(finding: Certificate, summary: Summary, folder: Path, findings
     rate = finding.rate
     about = {
         "name": printable(f"{scenario['system']}: {title_of(finding.kind)}", 100),
-        "description": f"Failed in {words.rate_words(rate)} with {words.plan_words(finding)}.",
+        "description": f"Failed in {finding_words.rate_words(rate)} with {finding_words.plan_words(finding)}.",
         "finding": {
             "format": CAMPAIGN_FORMAT,
             "kind": finding.kind,

@@ -17,8 +17,7 @@ from ..strategy.grid.cell_progress import cell_records_name
 from ..strategy.trial import Episode
 from . import format_2
 from .stored_episode import StoredEpisode
-from .summary import hang_records_name, records_name, slug
-from .words import RECORDS
+from .summary import RECORDS, hang_records_name, records_name, slug
 
 EPISODES = "episodes.jsonl"
 

@@ -24,11 +24,10 @@ from ..report.markdown import MARKS, bullets, plain, rows_table, table, with_cod
 from ..report.page import AboutFinding, environment, write_report
 from ..report.words import VERDICT_WORDS, took
 from ..strategy.outcome import title_of
-from . import grid_words, words
+from . import finding_words, grid_words, words
 from .cause_words import FIXES, diagnosis_rows, offered_remedy, problem_title
 from .finding_file import write_finding
-from .summary import Certificate, Summary, slug
-from .words import RECORDS
+from .summary import RECORDS, Certificate, Summary, slug
 
 
 def publish(
@@ -88,9 +87,9 @@ def about_finding(records: Path, summary: Summary) -> AboutFinding | None:
     for finding in (each for each in summary.findings if each.records == records.name):
         rows = [
             *diagnosis_rows(finding, os.path.relpath(records.parent.parent)),
-            *words.proof_rows(finding, summary),
+            *finding_words.proof_rows(finding, summary),
         ]
-        headline = words.finding_headline(finding)
+        headline = finding_words.finding_headline(finding)
         return AboutFinding(finding.kind, title_of(finding.kind), headline, rows, finding.leads)
     return None
 
@@ -110,7 +109,8 @@ def page(summary: Summary, folder: Path) -> str:
     template = environment().get_template("campaign.html.j2")
     return template.render(
         summary=summary, folder=os.path.relpath(folder), reports=reports, words=words, slug=slug, took=took,
-        verdict=VERDICT_WORDS[summary.verdict], grid_words=grid_words, problem_title=problem_title,
+        verdict=VERDICT_WORDS[summary.verdict], grid_words=grid_words,
+        finding_words=finding_words, records_folder=RECORDS, problem_title=problem_title,
         fix_texts=_fix_texts(summary),
         drawing=draw_map(summary.site_map) if summary.site_map else None, box_size=(BOX_WIDTH, BOX_HEIGHT),
     )  # fmt: skip
@@ -125,7 +125,7 @@ def _fix_texts(summary: Summary) -> dict[str, str]:
 def junit_xml(summary: Summary, folder: str) -> str:
     """Return a JUnit document with a failed case for each finding, or else one case for the search."""
     cases: list[junit.Case] = [
-        (each.name, "fail", words.finding_text(each, summary, folder)) for each in summary.findings
+        (each.name, "fail", finding_words.finding_text(each, summary, folder)) for each in summary.findings
     ]
     cases = cases or [(summary.command, summary.verdict, words.sentence(summary))]
     properties = {"run": summary.run, "seed": summary.seed, "verdict": summary.verdict}
@@ -165,11 +165,11 @@ def _paragraphs(summary: Summary, folder: str) -> Iterator[str]:
 
 
 def _finding_paragraphs(summary: Summary, folder: str) -> Iterator[str]:
-    for finding in words.in_order(summary):
+    for finding in finding_words.in_order(summary):
         yield f"### {plain(problem_title(finding) if summary.is_grid else finding.title)}"
         if not summary.is_grid:
             yield with_code(finding.headline if finding.found_rows else finding.sentence)
         if finding.found_rows:
             yield rows_table(finding.found_rows)
-        rows = words.rows(finding, summary, folder)
+        rows = finding_words.rows(finding, summary, folder)
         yield bullets([f"{label}: {text}" if label else text for label, text in rows])

@@ -33,8 +33,7 @@ from .beginning import require_reset
 from .labs import Job
 from .live import Live
 from .publish import report_episode
-from .summary import slug
-from .words import RECORDS
+from .summary import RECORDS, slug
 
 MISS = "1%"
 

@@ -24,8 +24,7 @@ from ..strategy.space import Space
 from . import journal
 from .beginning import differences
 from .stored_episode import StoredEpisode
-from .summary import NAME, Certificate, Inherited, Summary, slug
-from .words import RECORDS
+from .summary import NAME, RECORDS, Certificate, Inherited, Summary, slug
 
 
 def campaigns_of(runs_dir: Path, scenario: str, command: str = "*") -> Iterator[tuple[Path, Summary]]:

@@ -16,8 +16,7 @@ from ..inputs.validation import InputError
 from ..records.node_archive import MOST_BYTES, MOST_FILES
 from .finding_file import read_scenario
 from .journal import EPISODES, void_records_name
-from .summary import NAME, Summary
-from .words import RECORDS
+from .summary import NAME, RECORDS, Summary
 
 MOST_TEXT_BYTES = 4 * 2**20
 """The limit for `campaign.json` and a finding's scenario, which the merge itself reads into memory."""

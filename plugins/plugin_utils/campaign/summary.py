@@ -44,6 +44,8 @@ from ..version import VERSION
 from . import format_2, format_6
 
 NAME = "campaign.json"
+RECORDS = "records"
+"""The folder with the runs that a campaign keeps."""
 MOST_SHARDS, MOST_ITEMS, LONGEST_TEXT = 1000, 200, 2000
 MOST_RUNS = 10_000
 """Far more than a finding gets. With many more, Fisher's test takes hours."""

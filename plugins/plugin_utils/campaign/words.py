@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import math
-import shlex
 from collections.abc import Collection, Iterator, Sequence
 
 from ...module_utils.checks.sighting import SOMETIMES
@@ -16,18 +15,16 @@ from ..manual import guide_lines
 from ..records.detection import Detection
 from ..report.words import caught, took
 from ..strategy.coverage import FREE_EPISODES, MOST_ATTEMPTS, minutes_needed, variants_needed
-from ..strategy.findings.statistics import Tally, rate_ruled_out
+from ..strategy.findings.statistics import rate_ruled_out
 from ..strategy.grid.grid_results import CellResult, CellState
 from ..strategy.outcome import EXCUSED, as_failure
 from ..strategy.profile import APPLICATION_GRID_SHARE
 from . import grid_words
-from .cause_words import Row, diagnosis_rows, problem_title, worst_first
-from .summary import Certificate, CertifiedFault, OpenHang, Summary
+from .cause_words import problem_title, worst_first
+from .finding_words import SHOWN_CELLS, finding_text, in_order
+from .summary import RECORDS, OpenHang, Summary
 
-RECORDS = "records"
 SHOWN_HANGS = 5
-SHOWN_CELLS = 5
-UNKNOWN_NEEDS = "Which faults this needs is not known"
 SHOWN_TITLES = 4
 
 
@@ -291,146 +288,6 @@ def _has_only_crashes_to_find(summary: Summary) -> bool:
         and has_no_checks
         and not summary.reads_back
     )
-
-
-def rate_words(tally: Tally) -> str:
-    """Return a tally such as `17 of 20 runs (62 to 97 %)`."""
-    low, high = tally.interval
-    void = f", {tally.void} more void" if tally.void else ""
-    return f"{tally.failed} of {counted(tally.runs, 'run')} ({100 * low:.0f} to {100 * high:.0f} %){void}"
-
-
-def fault_words(fault: CertifiedFault) -> str:
-    """Return a fault with its times."""
-    length = f" for {fault.for_s:.2f} s" if fault.has_length else ""
-    return f"{fault.words}{length}, at {fault.at_s:.2f} s"
-
-
-def plan_words(finding: Certificate) -> str:
-    """Return all faults of a finding."""
-    return "; ".join(map(fault_words, finding.faults)) or "no fault"
-
-
-def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
-    """Yield what is known about a finding; `folder` is the campaign's."""
-    if finding.cells and summary.is_grid:
-        yield "cells" if len(finding.cells) > 1 else "cell", _some_cells(finding.cells)
-    if finding.found and not finding.found_rows:
-        yield "found", finding.found
-    if summary.is_grid and not (finding.diagnosis and finding.diagnosis.why):
-        yield "why", finding.headline if finding.is_of_check else finding.sentence
-    yield from diagnosis_rows(finding, folder)
-    yield from proof_rows(finding, summary)
-    if (leads := finding.leads) and leads.is_clear:
-        without = ", which lack a fault" * (not leads.is_same_plan)
-        yield "lead", f'"{leads.lines[0].template}" {leads.words(leads.lines[0])}{without}'
-    yield from (("secret", line) for line in finding.secrets)
-    if not finding.records:
-        yield "run it", f"testbed reset {summary.inventory}".strip()
-        return
-    file = finding.file or f"{folder}/{RECORDS}/{finding.records}/scenario.yml"
-    yield "run it", f"testbed run {shlex.quote(file)} {summary.inventory}".strip()
-    yield "read it", f"{folder}/{RECORDS}/{finding.records}/report.html"
-
-
-def _some_cells(cells: Sequence[str]) -> str:
-    more = [f"{len(cells) - SHOWN_CELLS} more"] if len(cells) > SHOWN_CELLS + 1 else []
-    return "; ".join([*cells[:SHOWN_CELLS], *more] if more else cells)
-
-
-def finding_headline(finding: Certificate) -> str:
-    """Return what went wrong, and only those faults that were shown to be needed for it."""
-    if finding.cells:
-        return f"{_what(finding)}."
-    if needed := [fault.words for fault in finding.faults if finding.needs(fault)]:
-        return f"{_what(finding)}. This needs {listed(needed)}."
-    needs = "This needs no fault" if finding.rate.failed and not finding.faults else UNKNOWN_NEEDS
-    return f"{_what(finding)}. {needs}."
-
-
-def _what(finding: Certificate) -> str:
-    return finding.headline.removesuffix(".")
-
-
-def proof_rows(finding: Certificate, summary: Summary) -> Iterator[Row]:
-    """Yield how often a finding was seen, what it needs, and how often its plan fails."""
-    if summary.is_grid:
-        yield from _cell_rows(finding, summary)
-        return
-    times = "once" if finding.seen == 1 else f"{finding.seen:,} times"
-    seen = f"{times}, {'first ' * (finding.seen > 1)}after {took(finding.first_s)}"
-    retried = finding.retried
-    if retried.runs and not finding.rate.runs:
-        seen += f"; again in {retried.failed} of" if retried.failed else "; not reproduced in"
-        seen += f" {counted(retried.runs, 'run')}"
-    if len(finding.faults) < finding.drawn_faults:
-        seen += f"; shrunk from {counted(finding.drawn_faults, 'fault')}"
-    yield "seen", seen
-    if finding.unexplained:
-        others = counted(finding.unexplained, "more failure")
-        yield "also", f"{others} of this kind with other faults; search again after the fix"
-    if finding.replayed > 1:
-        yield "chain", f"its last episode alone did not fail; the plan comes from the last {finding.replayed}"
-    elif finding.chained > 1 and not retried.failed:
-        yield "chain", f"it failed after {counted(finding.chained - 1, 'episode')} without a reset"
-    if finding.load:
-        yield "load", finding.load
-    for fault in finding.faults:
-        tally = fault.without
-        without = f"; {tally.failed} of {tally.runs} runs failed without it" if tally.runs else ""
-        yield "needs" if finding.needs(fault) else "may need", fault_words(fault) + without
-    if not finding.faults:
-        yield "needs", "no fault"
-    if finding.rate.runs:
-        yield "fails in", rate_words(finding.rate)
-        yield from _timer_rows(finding)
-    if not finding.is_done:
-        what = "its certificate is not complete" if finding.is_shrunk else "its plan may shrink further"
-        whose = "let its shard " * (len(summary.shards) > 1)
-        yield "not done", f"{what}: {whose}go on with --resume and a larger --budget"
-
-
-def _cell_rows(finding: Certificate, summary: Summary) -> Iterator[Row]:
-    """Yield how often a grid's finding came back, and its faults unless its cells name them."""
-    if not finding.records:
-        yield "seen", f"in {counted(finding.seen, 'reset')}"
-        return
-    if finding.faults and not finding.cause:
-        yield "fault", f"{plan_words(finding)}; not its cause"
-    elif not finding.cells:
-        yield "fault", plan_words(finding)
-    fresh = finding.rate if finding.rate.runs else finding.retried
-    runs = f"in {fresh.failed} of {counted(fresh.runs, 'run')}"
-    if summary.resets_system:
-        runs += " from a fresh state"
-    if finding.chained > 1:
-        yield "seen", f"after other cells, and {runs}" if fresh.runs else "once, after other cells"
-    else:
-        yield "seen", runs if fresh.runs else "once"
-    if not finding.is_done:
-        yield "not done", "it has not had its repeats: go on with --resume"
-
-
-def _timer_rows(finding: Certificate) -> Iterator[Row]:
-    if tally := finding.default_timers:
-        slower = f", with the plan {finding.stretch:.3g} times as slow" * (finding.stretch > 1)
-        result = "also fails" if tally.failed else f"not seen in {counted(tally.runs, 'run')}"
-        yield "timers", f"{result} at the defaults{slower}" if tally.runs else "not tried at the defaults"
-
-
-def finding_text(finding: Certificate, summary: Summary, folder: str) -> str:
-    """Return a finding as lines of text."""
-    separator = "\n  " if finding.is_of_check else ": "
-    table = finding.found_rows.lines() if finding.found_rows else []
-    found = [("" if place else "found", line) for place, line in enumerate(table)]
-    lines = (f"  {label:<10}{text}" for label, text in (*found, *rows(finding, summary, folder)))
-    head = f"✗ {problem_title(finding)}" if summary.is_grid else f"{finding.title}{separator}{_what(finding)}"
-    return "\n".join([head, *lines])
-
-
-def in_order(summary: Summary) -> list[Certificate]:
-    """Return the findings of a grid with the worst first, and those of a search as they were found."""
-    return worst_first(summary.findings) if summary.is_grid else summary.findings
 
 
 def terminal_text(summary: Summary, folder: str) -> str:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import words
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import finding_words
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.certificates import certificates
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.finding_file import write_finding
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.merging import merged
@@ -143,7 +143,9 @@ def test_a_server_that_any_fault_breaks_gets_three_findings_and_most_time_still_
     campaign, episodes = searched(system_with(lost=lambda plan: bool(plan.faults)), 150)
     first, *further = certificates(campaign)
     assert first.is_done and len(further) == 2
-    assert "of this kind with other faults" in dict(words.rows(first, summary_of(campaign), "f"))["also"]
+    assert (
+        "of this kind with other faults" in dict(finding_words.rows(first, summary_of(campaign), "f"))["also"]
+    )
     last_of_first = max(
         place for place, episode in enumerate(episodes) if episode.trial.kind and not episode.trial.finding
     )

@@ -5,7 +5,10 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import compared_runs, words
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
+    compared_runs,
+    finding_words,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.certificates import certificates
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_lines import LogLine
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
@@ -85,6 +88,6 @@ def test_the_headline_of_a_finding_names_only_faults_that_were_shown_to_be_neede
     finding = certified(tmp_path, 1)
     (kill,) = finding.faults
     finding.faults.append(kill.model_copy(update={"words": "a bystander", "without": Tally(4, 5)}))
-    assert words.finding_headline(finding).endswith(f". This needs {kill.words}.")
+    assert finding_words.finding_headline(finding).endswith(f". This needs {kill.words}.")
     kill.without = Tally()
-    assert words.finding_headline(finding).endswith(". Which faults this needs is not known.")
+    assert finding_words.finding_headline(finding).endswith(". Which faults this needs is not known.")

@@ -8,7 +8,7 @@ from collections import Counter
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
-    words,
+    finding_words,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import (
     certificates,
@@ -77,7 +77,7 @@ def test_a_bug_that_shows_in_half_of_its_runs_shrinks_too(seed):
 
 def test_a_failure_that_needs_no_fault_shrinks_to_the_empty_plan():
     finding, _episodes = worked_out(system_with(lost=lambda _plan: 1))
-    assert ("needs", "no fault") in words.rows(finding, summary_of(Campaign(SPACE)), "f")
+    assert ("needs", "no fault") in finding_words.rows(finding, summary_of(Campaign(SPACE)), "f")
 
 
 def test_another_kind_of_failure_does_not_lead_the_shrinker_astray():
@@ -120,7 +120,7 @@ def test_a_fault_is_needed_only_if_fishers_test_says_so():
 
 def test_what_does_not_come_back_is_listed_as_seen_once():
     finding, _episodes = worked_out(system_with())
-    rows = dict(words.rows(finding, summary_of(Campaign(SPACE)), "f"))
+    rows = dict(finding_words.rows(finding, summary_of(Campaign(SPACE)), "f"))
     assert rows["seen"] == "once, after 0 s; not reproduced in 10 runs"
 
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import words
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import finding_words, words
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.certificates import certificates
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.chains import draw_length, replays
@@ -41,7 +41,7 @@ def worked_out(campaign, system):
         episode = Episode(number=1, trial=wanted[0], seed=1)
         campaign.record(episode.model_copy(update={"outcome": system(episode)}))
     (finding,) = certificates(campaign)
-    return finding, dict(words.rows(finding, summary_of(campaign), "f"))
+    return finding, dict(finding_words.rows(finding, summary_of(campaign), "f"))
 
 
 def test_only_episodes_that_search_a_system_which_allows_it_form_chains():
