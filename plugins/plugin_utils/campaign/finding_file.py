@@ -23,9 +23,9 @@ from ..inputs.validation import InputError, problems_of
 from ..records.run_records import write_text
 from ..strategy.outcome import title_of
 from ..system.systems import read_system
-from . import finding_words
 from .episode import scenario_text
 from .finding_secrets import with_secret_variables
+from .finding_words import plan_words, rate_words
 from .summary import RECORDS, Certificate, Summary
 
 
@@ -61,7 +61,7 @@ def write_finding(finding: Certificate, summary: Summary, folder: Path, findings
     rate = finding.rate
     about = {
         "name": printable(f"{scenario['system']}: {title_of(finding.kind)}", 100),
-        "description": f"Failed in {finding_words.rate_words(rate)} with {finding_words.plan_words(finding)}.",
+        "description": f"Failed in {rate_words(rate)} with {plan_words(finding)}.",
         "finding": {
             "format": CAMPAIGN_FORMAT,
             "kind": finding.kind,

@@ -22,7 +22,7 @@ def diagnose(down: DownUnit) -> Diagnosis | None:
     return Diagnosis(
         title=f"systemd gives up on {down.name}",
         cause=f"{down.name} start limit",
-        why=[f"{down.name_and_host} failed at each start, until systemd no longer restarted it ({limit})."],
+        why=[f"systemd refused to start {down.name_and_host} again, as it had started too often ({limit})."],
         log=down.first_error,
         where=places.of_settings(down.scene, down.node, down.unit),
         topic=Topic.START_LIMIT,
