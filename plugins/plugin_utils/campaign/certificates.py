@@ -53,6 +53,7 @@ class _CertificateRank(NamedTuple):
     """How little a finding shows; the lowest rank is the best."""
 
     never_failed_again: bool
+    has_no_cell: bool
     is_incomplete: bool
     fault_count: int
     hit_count: int
@@ -61,6 +62,7 @@ class _CertificateRank(NamedTuple):
 def _rank_of(finding: Certificate) -> _CertificateRank:
     return _CertificateRank(
         never_failed_again=not finding.rate.failed,
+        has_no_cell=not finding.cells,
         is_incomplete=not finding.is_complete,
         fault_count=len(finding.faults),
         hit_count=len(finding.cause or ()) if finding.cells else 0,

@@ -171,5 +171,7 @@ def _finding_paragraphs(summary: Summary, folder: str) -> Iterator[str]:
             yield with_code(finding.headline if finding.found_rows else finding.sentence)
         if finding.found_rows:
             yield rows_table(finding.found_rows)
-        rows = finding_words.rows(finding, summary, folder)
-        yield bullets([f"{label}: {text}" if label else text for label, text in rows])
+        lines: list[str] = []
+        for label, text in finding_words.rows(finding, summary, folder):
+            lines.append(f"{label}: {text}" if label else f"{lines.pop().removesuffix('.')}. {text}")
+        yield bullets(lines)
