@@ -181,27 +181,29 @@ def _about_successor(case: _Case, entrance: Flow, successor: Holding) -> str:
 
 
 def _of_balancer(case: _Case) -> Diagnosis | None:
-    """Explain an outage of some requests, if a unit spreads them over the hit host and others."""
+    """Explain an outage of some requests, if another host spreads them over the hit one and further ones."""
     scene = case.scene
-    way = [flow for flow in scene.site_map.flows if flow.grows and flow.caller.unit]
+    way = [flow for flow in scene.site_map.flows if flow.grows and flow.caller.host and not flow.is_load]
     for flow in (flow for flow in way if flow.callee.host == case.node != flow.caller.host):
-        alike = (one for one in way if (one.caller, one.callee.unit) == (flow.caller, flow.callee.unit))
+        caller = flow.caller
+        alike = (one for one in way if (one.caller.host, one.callee.unit) == (caller.host, flow.callee.unit))
         hosts = sorted({one.callee.host for one in alike})
-        if len(hosts) > 1 and case.share < NEARLY_ALL:
-            balancer = scene.label(flow.caller.host, flow.caller.unit)
-            backend = scene.label(case.node, flow.callee.unit)
-            address = next(node.address for node in scene.plan.nodes if node.name == case.node)
-            return Diagnosis(
-                title=f"A share of the requests fails while one {backend} is out",
-                cause=f"{balancer} to {backend}",
-                why=[
-                    f"{balancer} spreads the requests over {backend} on {scene.names(*hosts)}.",
-                    _with_time(case),
-                ],
-                where=places.of_word(scene, flow.caller.host, [address, case.node])
-                or places.of_configuration(scene, flow.caller.host, flow.caller.unit),
-                topic=Topic.SHARE_FAILS,
-            )
+        if len(hosts) == 1 or case.share >= NEARLY_ALL:
+            continue
+        # The map does not know the program behind short connections of root.
+        balancer = scene.label(caller.host, caller.unit) if caller.unit else scene.names(caller.host)
+        backend = scene.label(case.node, flow.callee.unit)
+        address = next(node.address for node in scene.plan.nodes if node.name == case.node)
+        return Diagnosis(
+            title=f"A share of the requests fails while one {backend} is out",
+            cause=f"{balancer} to {backend}",
+            why=[
+                f"{balancer} spreads the requests over {backend} on {scene.names(*hosts)}.",
+                _with_time(case),
+            ],
+            where=places.of_word(scene, caller.host, [address, case.node]),
+            topic=Topic.SHARE_FAILS,
+        )
     return None
 
 

@@ -87,12 +87,15 @@ class Scene:
     def during(self, fault: PlannedFault) -> str:
         """Return when something happened, such as `while nginx on web2 was paused`."""
         node = fault.targets[0] if len(fault.targets) == 1 else ""
-        if not (self.hit_units(fault, node) and fault.kind.acts_throughout(fault.params)):
-            return "during the fault" if fault.kind.acts_throughout(fault.params) else "after the fault"
+        is_lasting = fault.kind.acts_throughout(fault.params)
         units = listed([self.label(node, unit) for unit in self.hit_units(fault, node)])
-        if program := fault.params.get("program"):
+        if units and (program := fault.params.get("program")):
             units = f"{program} of {units}"
-        return f"while {units} on {self.names(node)} was {fault.kind.node_becomes(fault.params)}"
+        if units and is_lasting:
+            return f"while {units} on {self.names(node)} was {fault.kind.node_becomes(fault.params)}"
+        if units and fault.kind.crashes(fault.params):
+            return f"after {units} on {self.names(node)} was killed"
+        return "during the fault" if is_lasting else "after the fault"
 
     def first_error(self, units: Iterable[tuple[str, str]], from_s: float = 0.0) -> str:
         """Return the first error that any of some units has logged, by node and unit; else a warning."""
