@@ -16,8 +16,10 @@ from ..strategy.episode_scenario import scenario_of
 from ..strategy.fault_plan import FaultPlan
 from ..strategy.space import Space
 from ..system.systems import read_system
+from ..twin.deployed_state import DeployedState
 from .campaign_action import CampaignAction
 from .loaded_cluster import loaded_cluster
+from .provider_faults import lab_of
 
 SEARCHING_ARGUMENTS = {
     "seed": {"type": "str"},
@@ -38,11 +40,19 @@ class SearchingAction(CampaignAction):
         ]
         return beginning.new_summary(space, shard, budget_s, deployed)
 
+    def _announce_deployment(self) -> None:
+        """Say if the first episode has to wait for a twin's playbooks."""
+        twin = loaded_cluster().twin
+        state = DeployedState.read(lab_of(self.cluster.testbed_id, self.variables).home) if twin else None
+        if twin and state and state.checksum != twin.checksum:
+            self.live.say("The repository has changed. The twin is reset, and then your playbooks run again.")
+
     def run_campaign(
         self, space: Space, summary: Summary, folder: Path | None, work_in: Callable[[Path], Search]
     ) -> dict[str, Any]:
         """Run a campaign in its `folder`, or in a new one; returns the task's result."""
         self.confirm_erasing()
+        self._announce_deployment()
         shard = f"-{summary.shards[0]}-of-{summary.of_shards}" if summary.of_shards > 1 else ""
         folder = folder or self.new_folder(f"{summary.command}-{summary.scenario}{shard}")
         summary.run = folder.name

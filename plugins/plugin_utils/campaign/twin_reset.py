@@ -24,6 +24,9 @@ INTERRUPTED = "it was interrupted"
 class DeployedSite(Protocol):
     """What a campaign needs of a twin's `Restorer`."""
 
+    def is_current(self) -> bool:
+        """Return whether the deployed state is that of the present repository."""
+
     def switch_off(self) -> None:
         """End the hosts, if they can boot from their deployed disks. Raises LabError or OSError."""
 
@@ -140,12 +143,12 @@ class TwinReset:
         lack = self._site.await_deployed(self._must_stop)
         if self._must_stop():
             return INTERRUPTED
-        self._boots.note(has_failed=lack is not None)
-        if lack is None:
-            self._cold_start = ColdStart()
-            return ""
-        self._cold_start = ColdStart(problem=printable(lack.words, 300), host=lack.host)
-        return f"{NOT_HEALTHY}: {lack.words}"
+        if self._site.is_current():  # else the boot says nothing about the site that is about to be deployed
+            self._boots.note(has_failed=lack is not None)
+            self._cold_start = (
+                ColdStart(problem=printable(lack.words, 300), host=lack.host) if lack else ColdStart()
+            )
+        return f"{NOT_HEALTHY}: {lack.words}" if lack else ""
 
     def await_health(self) -> list[str]:
         """Wait for a site that was just deployed; returns the problems."""

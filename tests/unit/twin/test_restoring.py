@@ -211,6 +211,7 @@ COLD = Lack("app does not run on web", "web")
 def twin_reset(tmp_path):
     def make(lack=None, interrupted=never):
         site = SimpleNamespace(
+            is_current=mock.Mock(return_value=True),
             boot=mock.Mock(return_value=""),
             await_deployed=mock.Mock(return_value=lack),
             await_health=mock.Mock(return_value=""),
@@ -246,6 +247,13 @@ def test_only_the_episode_for_which_the_playbooks_ran_gets_the_remark_and_the_fa
 
 
 @pytest.mark.parametrize(("has_survived_one", "waits"), [(False, 0), (True, 1)])
+def test_the_boot_of_a_state_that_the_repository_has_outdated_is_no_cold_start(twin_reset):
+    twin, site, _playbooks = twin_reset(COLD)
+    site.is_current.return_value = False
+    twin.reset("site", {})
+    assert completed(twin).cold_start is None
+
+
 def test_no_lab_waits_for_a_site_that_has_failed_two_cold_starts_and_survived_none(
     twin_reset, has_survived_one, waits
 ):
