@@ -43,8 +43,9 @@ HAPPENED = {
 # Parameters that only some actions have.
 ONLY_FOR = {"hold": ("kill", "terminate"), "interval": ("crash_loop",)}
 DEFAULT_INTERVAL_S = 1.0
-# A shorter hold, or any in a search, only stops its units: systemd is slow to load a drop-in.
+# A shorter hold only stops its units: systemd is slow to load a drop-in, above all in a busy search.
 SHORTEST_BAN_S = 1.0
+SHORTEST_BAN_IN_EPISODE_S = 5.0
 # Seconds after the end within which every unit that ran before must run again.
 RECOVERY_S = 15.0
 # The most seconds for which a unit that is still stopping postpones that. By default, systemd waits 90 s.
@@ -178,7 +179,8 @@ class ProcessFault(Fault):
         self.hold = bool(self.program.get("hold", False))
         self.is_managed = "units" in self.program and managed_units().issuperset(self.program["units"])
         for_s = round((context.end_wall_ns - context.start_wall_ns) / 1e9, 3)
-        self.bans = for_s >= SHORTEST_BAN_S and not (context.in_episode or self.is_managed)
+        shortest_ban_s = SHORTEST_BAN_IN_EPISODE_S if context.in_episode else SHORTEST_BAN_S
+        self.bans = for_s >= shortest_ban_s and not self.is_managed
         self.name = marker_name(context.run, context.fault_id)
         self.marker = ACTIVE.path(self.name)
         self.before: dict[str, service_units.UnitState] = {}

@@ -33,7 +33,7 @@ class Node:
         return subprocess.CompletedProcess([], 0, "\n".join(lines), "")
 
     def apply(self, program):
-        context = Context("run", "slow", {**program, "units": [UNIT]}, 0, 8 * 10**9, True, in_episode=True)
+        context = Context("run", "slow", {**program, "units": [UNIT]}, 0, 4 * 10**9, True, in_episode=True)
         fault = process.ProcessFault(context)
         fault.apply()
         return fault
@@ -48,6 +48,12 @@ def node(tmp_path, monkeypatch):
     monkeypatch.setattr(processes, "lives", lambda _process: True)
     monkeypatch.setattr(processes, "send", lambda _process, _number: node.delivers)
     return node
+
+
+@pytest.mark.parametrize(("for_s", "bans"), [(4, False), (5, True)])
+def test_a_hold_as_long_as_that_of_a_cell_keeps_other_units_from_starting_its_own(node, for_s, bans):
+    context = Context("run", "held", {**STOPPED, "units": [UNIT]}, 0, for_s * 10**9, True, in_episode=True)
+    assert process.ProcessFault(context).bans == bans
 
 
 @pytest.mark.parametrize("program", [STOPPED, RESTARTED])
