@@ -80,7 +80,7 @@ def _requests_in(scene: Scene, outage: Outage) -> tuple[float, str]:
     share = problems.total() / due
     ((problem, count),) = problems.most_common(1)
     how_many = "All" if problems.total() == due else f"{min(round(100 * share), 99)} % of the"
-    requests = f"requests of {outage.load}" if outage.load else "requests"
+    requests = f"requests ({outage.load})" if outage.load else "requests"
     if problem == slow:
         return (
             share,

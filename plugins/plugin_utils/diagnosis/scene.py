@@ -8,6 +8,7 @@ import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
+from itertools import dropwhile
 
 from ...module_utils.oci.installed import UNIT as CONTAINER_UNIT
 from ...module_utils.services import PeerGroup, short_name
@@ -25,6 +26,7 @@ from ..records.short_names import short_names
 from ..records.site_map import SiteMap
 
 MAX_QUOTED = 240
+AT_ONCE_S = 0.5
 _SYSTEMDS_OWN = re.compile(r"\S+\.service: |(Failed to start|Start(ing|ed)|Stopp(ing|ed)) \S+\.service\b")
 _OF_A_TRACEBACK = re.compile(r'Traceback |File "|raise |except ')
 
@@ -98,7 +100,10 @@ class Scene:
         return "during the fault" if is_lasting else "after the fault"
 
     def first_error(self, units: Iterable[tuple[str, str]], from_s: float = 0.0) -> str:
-        """Return the first error that any of some units has logged, by node and unit; else a warning."""
+        """Return the first error that any of some units has logged, by node and unit; else a warning.
+
+        The unit's next line comes with it if that follows at once, as it often says what the unit did then.
+        """
         lines = [
             (line.level != ERROR, line.at_s, node, unit, line.text)
             for node, unit in units
@@ -107,8 +112,11 @@ class Scene:
         ]
         if not lines:
             return ""
-        _is_warning, _at_s, node, unit, text = min(lines)
-        return f"{self.label(node, unit)} on {self.names(node)}: {printable(text, MAX_QUOTED)}"
+        _is_warning, at_s, node, unit, text = min(lines)
+        rest = dropwhile(lambda line: (line.at_s, line.text) != (at_s, text), self.log_of(node, unit))
+        soon = (line.text for line in rest if line.at_s <= at_s + AT_ONCE_S and _is_programs_own(line))
+        quoted = " | ".join(printable(one, MAX_QUOTED) for one in list(dict.fromkeys(soon))[:2])
+        return f"{self.label(node, unit)} on {self.names(node)}: {quoted}"
 
     def units_on(self, *nodes: str) -> list[tuple[str, str]]:
         """Return each of some nodes with each of its listed units."""
@@ -117,5 +125,8 @@ class Scene:
 
 def is_trouble(line: LogLine) -> bool:
     """Return whether a unit's own program speaks of an error or a failure in a line."""
-    is_own = not (_SYSTEMDS_OWN.match(line.text) or _OF_A_TRACEBACK.match(line.text))
-    return line.level in (ERROR, WARNING) and is_own
+    return line.level in (ERROR, WARNING) and _is_programs_own(line)
+
+
+def _is_programs_own(line: LogLine) -> bool:
+    return not (_SYSTEMDS_OWN.match(line.text) or _OF_A_TRACEBACK.match(line.text))

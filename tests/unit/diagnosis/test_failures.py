@@ -191,6 +191,18 @@ def test_a_missing_folder_comes_before_the_start_limit_that_it_leads_to():
     )
 
 
+def test_the_first_error_comes_with_the_next_line_of_its_own_program():
+    log = [
+        "ready",
+        "Traceback (most recent call last):",
+        "check failed",
+        "nginx.service: Failed.",
+        "giving up",
+        "bye",
+    ]
+    assert after_boot(log=log).log == "nginx on web1: check failed | giving up"
+
+
 def test_a_dependent_gets_a_remedy_in_the_unit_that_it_needs():
     keys = {
         "system": {"units": {"lb": ["haproxy"], "web": ["nginx", "php"], "cache": ["redis"]}},
