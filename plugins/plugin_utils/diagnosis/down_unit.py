@@ -20,13 +20,11 @@ from .scene import Scene
 
 ENDS = {
     "success": "a clean exit",
-    "signal": "a crash",
-    "core-dump": "a crash",
     "oom-kill": "an OOM kill",
     "timeout": "a timeout",
     "watchdog": "its watchdog's timeout",
 }
-"""By systemd's name for the result of a unit."""
+"""By systemd's name for them, the results that say more than the end of a unit's main process."""
 
 
 @dataclass(frozen=True)
@@ -107,9 +105,12 @@ class DownUnit:
 
 def end_words(ended: Exit) -> str:
     """Return how a unit has ended, such as `a crash`."""
-    if ended.code == "exited" and ended.result != "oom-kill":
+    if ended.result in ENDS:
+        return ENDS[ended.result]
+    if ended.code == "exited":
         return f"an exit with status {ended.status}"
-    return ENDS.get(ended.result or "signal", "a failed start")
+    # Another command of the unit, such as its ExecStop, may have failed too, and then gives the result.
+    return "a crash" if ended.code else "a failure"
 
 
 def stayed_down(scene: Scene) -> Iterator[DownUnit]:

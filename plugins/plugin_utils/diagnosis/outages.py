@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ...module_utils.load.schedule import NS
 from ..inputs.printable import printable
@@ -33,10 +33,8 @@ class _Case:
     outage: Outage
     fault: PlannedFault
     node: str
-    share: float
-    """That of the requests which failed or were slow."""
     seen: str
-    """A sentence on these requests."""
+    """A sentence on the requests that failed or were slow."""
 
     @property
     def hit_units(self) -> list[str]:
@@ -49,19 +47,27 @@ def diagnose_outage(scene: Scene) -> Diagnosis | None:
     outage = longest(scene.results.outages)
     if outage is None:
         return None
-    share, seen = _requests_in(scene, outage)
+    _share, seen = _requests_in(scene, outage)
     if outage.began_before or not (outage.during or outage.after):
         return Diagnosis(title="The site fails without any fault", why=[seen])
     fault = scene.plan.fault(outage.during[-1] if outage.during else outage.after)
     if outage.after:
         return _after_the_heal(scene, outage, seen)
-    case = _Case(scene, outage, fault, fault.targets[0] if len(fault.targets) == 1 else "", share, seen)
+    case = _Case(scene, outage, fault, fault.targets[0] if len(fault.targets) == 1 else "", seen)
     return _of_floating_address(case) or _of_balancer(case) or _of_single_host(case) or _as_seen(case)
 
 
-def _requests_in(scene: Scene, outage: Outage) -> tuple[float, str]:
-    """Return the share of an outage's requests that failed or were slow, and a sentence on them."""
+def _requests_in(scene: Scene, outage: Outage, of_whole_load: bool = False) -> tuple[float, str]:
+    """Return the share of an outage's requests that failed or were slow, and a sentence on them.
+
+    An outage is about either the new or the kept connections of a load; the whole load has both.
+    """
     clients = [client for client, title in shares_of_load(scene.plan).items() if title == outage.load]
+    title = outage.load
+    if of_whole_load and title:
+        parts = [part for part in scene.plan.load if part.is_url]
+        title = next(part.name for part in parts if part.clients[0].name in clients)
+        clients = [part.clients[0].name for part in parts if part.name == title]
     slow = f"took over {scene.plan.outage.slow_s:g} s"
     problems = Counter[str]()
     due = 0
@@ -80,7 +86,7 @@ def _requests_in(scene: Scene, outage: Outage) -> tuple[float, str]:
     share = problems.total() / due
     ((problem, count),) = problems.most_common(1)
     how_many = "All" if problems.total() == due else f"{min(round(100 * share), 99)} % of the"
-    requests = f"requests ({outage.load})" if outage.load else "requests"
+    requests = f"requests ({title})" if title else "requests"
     if problem == slow:
         return (
             share,
@@ -184,11 +190,13 @@ def _of_balancer(case: _Case) -> Diagnosis | None:
     """Explain an outage of some requests, if another host spreads them over the hit one and further ones."""
     scene = case.scene
     way = [flow for flow in scene.site_map.flows if flow.grows and flow.caller.host and not flow.is_load]
+    # If new and kept connections take turns, so may the hosts, and one kind then always meets the same host.
+    share, seen = _requests_in(scene, case.outage, of_whole_load=True)
     for flow in (flow for flow in way if flow.callee.host == case.node != flow.caller.host):
         caller = flow.caller
         alike = (one for one in way if (one.caller.host, one.callee.unit) == (caller.host, flow.callee.unit))
         hosts = sorted({one.callee.host for one in alike})
-        if len(hosts) == 1 or case.share >= NEARLY_ALL:
+        if len(hosts) == 1 or share >= NEARLY_ALL:
             continue
         # The map does not know the program behind short connections of root.
         balancer = scene.label(caller.host, caller.unit) if caller.unit else scene.names(caller.host)
@@ -199,7 +207,7 @@ def _of_balancer(case: _Case) -> Diagnosis | None:
             cause=f"{balancer} to {backend}",
             why=[
                 f"{balancer} spreads the requests over {backend} on {scene.names(*hosts)}.",
-                _with_time(case),
+                _with_time(replace(case, seen=seen)),
             ],
             where=places.of_word(scene, caller.host, [address, case.node]),
             topic=Topic.SHARE_FAILS,

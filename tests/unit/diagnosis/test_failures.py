@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagnosis import Topic
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.failures import diagnose
@@ -145,6 +147,11 @@ def test_the_restart_policy_is_not_blamed_without_proof_or_under_a_cluster_manag
     assert (found.cause, found.remedy, found.why[0]) == ("", None, "Seen.")
 
 
+def test_a_killed_unit_has_crashed_even_if_its_failing_stop_command_gives_the_result():
+    found = after_crash(nginx={"Restart": "no"}, exits=[KILLED | {"result": "exit-code"}])
+    assert found == after_crash(nginx={"Restart": "no"})
+
+
 def test_a_clean_exit_needs_restart_always_and_an_excluded_status_needs_its_exclusion_lifted():
     clean = after_crash(exits=[{"result": "success"}], nginx={"Restart": "on-failure"})
     exited = {"code": "exited", "status": 68, "result": "exit-code"}
@@ -261,6 +268,18 @@ def test_a_share_of_failing_requests_leads_to_the_balancer_and_all_of_them_do_no
     ]
     assert found.where[0].startswith("lb.yml:3 ")
     assert diagnosis_of(pause("nginx", "web1"), "outage", outages=[UNTIL_HEAL]).cause == ""
+
+
+def test_the_share_counts_both_kinds_of_connections_of_a_load():
+    system = {"load": {"url": f"http://{FLOATING}/", "connections": "both"}}
+    outage = UNTIL_HEAL.model_copy(update={"load": "new connections"})
+    failed = scene(pause("nginx", "web1"), "outage", outages=[outage], fails_every=2, system=system)
+    new, kept = sorted(failed.plan.load, key=lambda part: part.keeps_connections)
+    failed.records.operations = [
+        replace(one, client=(kept if one.answered else new).clients[0].name)
+        for one in failed.records.operations
+    ]
+    assert "50 % of the requests failed" in diagnose(failed, ["outage"])["outage"].why[1]
 
 
 def test_an_outage_that_lasts_because_a_unit_stays_down_has_the_cause_of_that():

@@ -37,7 +37,7 @@ def diagnose(down: DownUnit) -> Diagnosis | None:
     why = f"systemd does not restart {down.name} after {end_words(ended)} ({setting})."
     if down.unit == CONTAINER_UNIT:
         why = f"{down.name} has no restart policy that covers {end_words(ended)}."
-    has_exited = ended.result in ("success", "exit-code")
+    has_exited = ended.code == "exited" or ended.result == "success"
     of_service = (
         [] if is_covered else ["Restart=always" if ended.result == "success" else "Restart=on-failure"]
     )
