@@ -14,6 +14,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import
     resuming,
     words,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.certificates import certificates
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episode import (
     scenario_text,
 )
@@ -25,7 +26,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.publis
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import (
     Inherited,
-    certificates,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import (
     InputError,

@@ -10,8 +10,8 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
     finding_words,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.certificates import certificates
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import (
-    certificates,
     records_name,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.budget import Budget

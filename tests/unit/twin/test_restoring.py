@@ -246,7 +246,6 @@ def test_only_the_episode_for_which_the_playbooks_ran_gets_the_remark_and_the_fa
     assert completed(twin) == Outcome()
 
 
-@pytest.mark.parametrize(("has_survived_one", "waits"), [(False, 0), (True, 1)])
 def test_the_boot_of_a_state_that_the_repository_has_outdated_is_no_cold_start(twin_reset):
     twin, site, _playbooks = twin_reset(COLD)
     site.is_current.return_value = False
@@ -254,6 +253,7 @@ def test_the_boot_of_a_state_that_the_repository_has_outdated_is_no_cold_start(t
     assert completed(twin).cold_start is None
 
 
+@pytest.mark.parametrize(("has_survived_one", "waits"), [(False, 0), (True, 1)])
 def test_no_lab_waits_for_a_site_that_has_failed_two_cold_starts_and_survived_none(
     twin_reset, has_survived_one, waits
 ):
