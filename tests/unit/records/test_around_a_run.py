@@ -259,7 +259,8 @@ def test_the_end_of_a_run_is_verdict_report_and_status(finished):
     assert result["verdict"] == record["verdict"]
     assert result["failed"] == (result["verdict"] != "pass") == bool(result["testbed_exit"])
     plan = json.loads((finished / "plan.json").read_text())
-    assert record["overhead_s"] == pytest.approx(70 - plan["duration_s"], abs=5)
+    so_far_s = time.time() - json.loads((finished / "run.json").read_text())["began_wall_ns"] / 1e9
+    assert 69.9 <= record["overhead_s"] + plan["duration_s"] <= so_far_s + 0.1
     wall_s = json.loads((finished / "run.json").read_text())["wall_s"]
     conclude(finished)  # judging again does not make the run longer
     assert json.loads((finished / "run.json").read_text())["wall_s"] == wall_s
