@@ -91,7 +91,7 @@ def test_a_call_that_does_not_come_again_is_not_tried_and_does_not_hold_up_the_o
 def test_no_call_is_blamed_for_a_failure_that_needs_no_fault():
     campaign, _episodes = searched(12, bug="")
     assert not campaign.calls.results
-    assert "were not listed" in words.terminal_text(summary_of(campaign), "f")
+    assert "as no run that lists the calls has passed" in words.terminal_text(summary_of(campaign), "f")
 
 
 def test_a_resumed_search_has_the_same_table():
