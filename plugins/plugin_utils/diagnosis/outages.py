@@ -53,7 +53,7 @@ def diagnose_outage(scene: Scene) -> Diagnosis | None:
     fault = scene.plan.fault(outage.during[-1] if outage.during else outage.after)
     if outage.after:
         return _after_the_heal(scene, outage, seen)
-    case = _Case(scene, outage, fault, fault.targets[0] if len(fault.targets) == 1 else "", seen)
+    case = _Case(scene, outage, fault, scene.hit_node(fault), seen)
     return _of_floating_address(case) or _of_balancer(case) or _of_single_host(case) or _as_seen(case)
 
 
@@ -113,19 +113,24 @@ def _after_the_heal(scene: Scene, outage: Outage, seen: str) -> Diagnosis:
 
 
 def _of_floating_address(case: _Case) -> Diagnosis | None:
-    """Explain an outage in which the fault has hit the entrance: the holder of the load's address."""
+    """Explain an outage in which the fault has hit the holder of the load's address.
+
+    The address has to move only if the fault has hit the entrance: the whole host, or the unit that answers.
+    """
     scene = case.scene
-    start_s = scene.window(case.fault)[0]
-    entrances = [flow for flow in scene.site_map.flows if flow.is_load and flow.via]
-    holdings = scene.results.holdings
-    for flow in entrances:
-        own = [one for one in holdings if (one.address, one.node) == (flow.via, case.node)]
+    start_s, end_s = scene.window(case.fault)
+    until_s = min(case.outage.to_s, end_s)
+    for flow in (flow for flow in scene.site_map.flows if flow.is_load and flow.via):
+        holdings = [one for one in scene.results.holdings if one.address == flow.via]
+        own = (one for one in holdings if one.node == case.node)
         held = next((one for one in own if one.from_s <= start_s <= one.to_s + EDGE_S), None)
-        if held and (not case.hit_units or flow.callee.unit in case.hit_units):
-            others = [one for one in holdings if one.address == flow.via and one.node != case.node]
-            until_s = min(case.outage.to_s, scene.window(case.fault)[1])
-            successor = next((one for one in others if one.to_s > start_s and one.from_s < until_s), None)
-            return _of_takeover(case, flow, successor) if successor else _without_takeover(case, held)
+        if held is None:
+            continue
+        others = (one for one in holdings if one.node != case.node)
+        if successor := next((one for one in others if one.to_s > start_s and one.from_s < until_s), None):
+            return _of_takeover(case, flow, successor)
+        if not case.hit_units or flow.callee.unit in case.hit_units:
+            return _without_takeover(case, held)
     return None
 
 

@@ -76,9 +76,18 @@ class Scene:
         return self.facts.get(node, HostFacts()).units.get(unit, UnitFacts())
 
     def window(self, fault: PlannedFault) -> tuple[float, float]:
-        """Return when a fault began and ended."""
+        """Return when a fault began and ended. A reboot, for one, is observed only well after its start."""
         judged = next((one for one in self.results.faults if one.id == fault.id), None)
-        return judged.window(fault) if judged else (fault.start_s, fault.end_s)
+        return fault.start_s, judged.window(fault)[1] if judged else fault.end_s
+
+    def hit_node(self, fault: PlannedFault) -> str:
+        """Return the one node at which a fault is aimed; empty if there are several.
+
+        All hosts take part in a partition. It is aimed at the one that loses more peers than any other.
+        """
+        lost = {node: len(fault.nodes.get(node, {}).get("blocked", ())) for node in fault.targets}
+        most = [node for node in lost if lost[node] == max(lost.values())]
+        return most[0] if len(most) == 1 else ""
 
     def hit_units(self, fault: PlannedFault, node: str) -> list[str]:
         """Return the units of a node at which a fault is aimed; none if it hits the whole host."""
@@ -88,7 +97,7 @@ class Scene:
 
     def during(self, fault: PlannedFault) -> str:
         """Return when something happened, such as `while nginx on web2 was paused`."""
-        node = fault.targets[0] if len(fault.targets) == 1 else ""
+        node = self.hit_node(fault)
         is_lasting = fault.kind.acts_throughout(fault.params)
         units = listed([self.label(node, unit) for unit in self.hit_units(fault, node)])
         if units and (program := fault.params.get("program")):

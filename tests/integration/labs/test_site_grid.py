@@ -8,6 +8,7 @@ import re
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
+from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagnosis import Topic
 from ansible_collections.foundation.testbed.tests.support.busy_loops import busy_loops
 from ansible_collections.foundation.testbed.tests.support.example_site import (
     FOUR_MISTAKES,
@@ -31,10 +32,12 @@ def test_beside_busy_loops_the_four_mistakes_are_finished_findings_and_their_fix
         with busy_loops(4):
             summary = grid(folder, status=10)
         assert causes_in(summary) >= FOUR_MISTAKES
+        named = {finding.diagnosis.topic: finding for finding in summary.findings if finding.named_cause}
+        assert named.keys() >= {Topic.ADDRESS_STAYS, Topic.BAD_TAKEOVER}
+        assert named[Topic.NOT_RESTARTED].fix.has_held and named[Topic.NOT_ENABLED].fix.has_held
         assert all(finding.is_done for finding in summary.findings)
         assert summary.grid.untried == []
         (folder / "mistakes.yml").write_text("{}")
-        call(folder, "up")
         fixed = grid(folder, "--only", "broken", status=0)
     broken = {(cell.row, cell.column) for cell in summary.grid.cells if cell.has_failed}
     assert {(cell.row, cell.column) for cell in fixed.grid.cells} == {*broken, ("all hosts", "no fault")}

@@ -256,8 +256,18 @@ def test_an_address_is_not_blamed_if_the_fault_hit_no_entrance_or_it_moved_in_ti
 def test_a_takeover_that_does_not_help_says_what_sets_the_new_holder_apart():
     moved = [holding("lb1", to_s=3), holding("lb2", 3)]
     assert of_balancer(moved).why[0] == f"lb2 took {FLOATING} over after 1.0 s."
-    assert "nothing listened on its port 80" in of_balancer(moved, listening=["lb1"]).why[0]
+    assert (
+        "nothing listened on its port 80" in of_balancer(moved, unit="keepalived", listening=["lb1"]).why[0]
+    )
     assert "already held and released" in of_balancer([holding("lb2", to_s=1), *moved]).why[0]
+
+
+def test_a_cut_is_aimed_at_the_host_that_it_leaves_alone():
+    cut = {"type": "partition", "shape": "alone", "clients": "cut", "nodes": ["lb1"]}
+    found = diagnosis_of(
+        cut, "outage", outages=[UNTIL_HEAL], holdings=[holding("lb1"), holding("lb2", 3, 12)]
+    )
+    assert found.topic == Topic.BAD_TAKEOVER
 
 
 def test_a_share_of_failing_requests_leads_to_the_balancer_and_all_of_them_do_not():
