@@ -1725,3 +1725,52 @@ releases:
     fragments:
       - data.yml
     release_date: '2027-01-01'
+  0.27.0:
+    changes:
+      bugfixes:
+        - A deployment waits until a container without a health check has stayed up
+          for 10 s, so ``testbed up`` notices a worker that crashes while it loads.
+        - A finding of a milder anomaly, such as stale reads, no longer has the headline
+          of the graver one that the same check found.
+        - A run or a search that is refused for an unhealthy container shows its last
+          output. In a crash loop, these are the lines before the crash.
+        - An outage has one length in all sentences and in ``actual`` of ``longest_outage``.
+          It is rounded up to 0.1 s; the verdict still uses the exact length.
+        - On a twin or attached hosts, ``testbed ssh`` and ``testbed logs`` no longer
+          print Ansible's warning about a default collection.
+        - The first ``testbed up`` of a twin no longer lists a service under ``units``
+          that is not enabled, and that a socket or a timer has started.
+        - The last log lines that a verdict quotes now hide secrets, and all quoted
+          lines also hide the values in a twin's vaults.
+        - The story of a violated check no longer marks every line with the number
+          of a short id, and it marks the error that follows a line about that id.
+        - grid - after a change to the repository, a failed boot of the old deployed
+          state no longer counts as a cold start.
+        - grid - the cell ``stopped`` stayed undecided if another unit started the
+          stopped one again. A hold of 5 s or more now prevents that in an episode
+          too.
+      minor_changes:
+        - A run with a playbook announces its duration as a limit.
+        - A run's page and its ``summary.md`` show text in backticks as code.
+        - For a scenario that is no finding, the error of ``testbed regress`` gives
+          the ``testbed run`` command.
+        - Sentences name the unit that a ``process`` fault hit, and the unit of a
+          tier that did not come back, instead of the system.
+        - The check ``acknowledged`` says when each id that it names was acknowledged.
+          Of many missing ids, it names the first five and the last five.
+        - grid - cells show what has changed since the last grid, or since the one
+          that ``--since`` names. ``--fail-if-worse`` fails only on worse cells.
+        - grid - cells with one cause are one finding. The terminal, the page and
+          ``summary.md`` lead with what to fix, the worst first.
+        - grid - each finding says why it broke, from recorded facts, and names the
+          task and the template in a twin's repository.
+        - grid - for five causes in systemd, a remedy is tried in a copy of the twin,
+          and offered as Ansible tasks in ``fixes/`` if its cell holds twice.
+        - grid - the page explains each row and column, and folds the excuses into
+          one line. A cell shows two holders of an address that broke no promise.
+      release_summary: The grid says why each cell broke and which task set that,
+        tries fixes in a copy, and shows what has changed since the last grid.
+    fragments:
+      - diagnosis.yml
+      - small-faults.yml
+    release_date: '2027-01-01'
