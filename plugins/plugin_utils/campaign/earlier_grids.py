@@ -14,7 +14,7 @@ from ..strategy.grid.grid_results import MAX_CELLS, CellResult
 from .resuming import campaigns_of
 from .summary import NAME, Summary, slug
 
-_DETAILS = {
+_DETAILS: dict[str, object] = {
     "detail": "",
     "hosts": [],
     "records": "",
