@@ -15,6 +15,11 @@
       foundation.testbed.twin_inputs:
       when: testbed_is_twin | default(false)
 
+    - name: Make hosts of the user's own images
+      foundation.testbed.twin_images:
+      register: testbed_own_images
+      when: testbed_has_own_images | default(false)
+
     - name: Create the nodes with this inventory's provider
       ansible.builtin.include_role:
         name: "foundation.testbed.lab_{{ testbed_provider }}"

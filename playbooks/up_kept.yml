@@ -7,9 +7,16 @@
   vars:
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
+    - name: Find those of the user's own images that new hosts would get
+      foundation.testbed.twin_images:
+      check_mode: true
+      register: testbed_own_images
+      when: testbed_has_own_images | default(false)
+
     - name: Find the images that new nodes would get
       foundation.testbed.container_image:
         nodes: "{{ groups['provider_container'] | default([]) | foundation.testbed.lab_nodes(hostvars) }}"
+        given: "{{ testbed_own_images.nodes | default({}) }}"
         state_dir: "{{ testbed_state_dir }}"
       check_mode: true
       register: testbed_images

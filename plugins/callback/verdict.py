@@ -20,10 +20,13 @@ requirements:
 """
 
 
+import os
+
 from ansible.plugins.callback import CallbackBase
 
 from ..plugin_utils.ansible_adapter.main_process import exit_later
 from ..plugin_utils.inputs.exit_status import ExitStatus
+from ..plugin_utils.inputs.ownership import HANDS_OVER, hand_over_at_exit
 
 # A hostile node may return other values, such as 256, which the shell reads as 0.
 STATUSES = {str(int(status)): int(status) for status in ExitStatus}
@@ -40,6 +43,8 @@ class CallbackModule(CallbackBase):
     def __init__(self):
         super().__init__()
         self.status = 0
+        if os.environ.pop(HANDS_OVER, ""):
+            hand_over_at_exit()
 
     def v2_runner_on_failed(self, result, ignore_errors=False):
         if not ignore_errors:

@@ -11,6 +11,8 @@ from .values import parse_run_name
 ENROLMENT = Path("/etc/foundation-testbed/enrolment.json")
 # Only the nodes of a twin have this folder.
 TWIN = Path("/etc/foundation-testbed-twin")
+# On a twin's server, the units that the packages under `image` in cluster.yml have enabled, one on a line.
+UNITS_OF_IMAGE = TWIN / "units-of-image"
 # A folder rather than a zip file, so that the compiled code is kept.
 AGENT = Path("/usr/local/lib/foundation-testbed/agent")
 CHECKSUM = AGENT / "checksum"

@@ -26,6 +26,11 @@ options:
     type: list
     elements: dict
     required: true
+  given:
+    description: The folders of the nodes whose images have been built already, by the node's name.
+    type: dict
+    default: {}
+    version_added: 0.28.0
   state_dir:
     description: Folder of the image cache.
     type: path
@@ -63,11 +68,16 @@ from ..module_utils.lab.command import LabError
 from ..module_utils.lab.image import ImageStore, recipe_hash, recipes, require_tools
 
 
+def _is_server(node: dict) -> bool:
+    return bool(node.get("site")) and not node["site"]["is_observer"]
+
+
 def main() -> None:
     """Build missing images, and return the images of each node."""
     module = AnsibleModule(
         argument_spec={
             "nodes": {"type": "list", "elements": "dict", "required": True},
+            "given": {"type": "dict", "default": {}},
             "state_dir": {"type": "path", "default": "/var/lib/foundation-testbed"},
         },
         supports_check_mode=True,
@@ -76,8 +86,12 @@ def main() -> None:
     try:
         if not module.check_mode:
             require_tools()
-        stacks = [recipes(node["packages"], node.get("image", {})) for node in module.params["nodes"]]
-        wanted = {recipe_hash(image): image for stack in stacks for image in stack}
+        stacks = {
+            node["name"]: recipes(node["packages"], node.get("image", {}), _is_server(node))
+            for node in module.params["nodes"]
+            if node["name"] not in module.params["given"]
+        }
+        wanted = {recipe_hash(image): image for stack in stacks.values() for image in stack}
         built = [
             name
             for name, image in wanted.items()
@@ -85,10 +99,9 @@ def main() -> None:
         ]
     except (LabError, OSError) as error:
         module.fail_json(msg=f"the image cannot be built: {error}")
-    nodes = [
-        dict(node, images=[str(store.path(image)) for image in reversed(stack)])
-        for node, stack in zip(module.params["nodes"], stacks)
-    ]
+    folders = {name: [str(store.path(image)) for image in reversed(stack)] for name, stack in stacks.items()}
+    folders.update(module.params["given"])
+    nodes = [dict(node, images=folders[node["name"]]) for node in module.params["nodes"]]
     module.exit_json(changed=bool(built), nodes=nodes, built=built)
 
 

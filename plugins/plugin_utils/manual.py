@@ -9,6 +9,7 @@ from pathlib import Path
 DOCS = Path(__file__).resolve().parents[2] / "docs"
 CONTENTS = DOCS / "README.md"
 UNKNOWN_GUIDE = DOCS / "guides/unknown.md"
+HOST_IMAGES = DOCS / "reference/host-images.md"
 MISTAKES_GUIDE = DOCS / "guides/mistakes.md"
 
 

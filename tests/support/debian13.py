@@ -22,17 +22,22 @@ ROOT = Path(__file__).resolve().parents[2]
 CACHE = Path("/var/cache/foundation-testbed-debian13")
 SUITE, PYTHON = "trixie", "3.13"
 PROJECT, VENV = "/root/testbed", "/root/venv"
+WHEELS = "/opt/wheels"
+"""The packages that pip would download."""
 # What an ordinary installation has. The packages of a hypervisor are added to these.
 PACKAGES = (
+    "apparmor",
     "ca-certificates",
     "dbus",
     "debian-archive-keyring",
+    "docker.io",
     "libpam-systemd",
     "linux-image-cloud-amd64",
     "nftables",
     "openssh-server",
     "python3-apt",
     "python3-venv",
+    "sudo",
     "systemd-sysv",
     "udev",
 )
@@ -143,12 +148,11 @@ def _bootstrap(root: Path, packages: list[str]) -> None:
 
 def _install_python_packages(root: Path) -> None:
     """Download the pinned packages with this machine's pip, and install them for the host's own Python."""
-    wheels = root / "root/wheels"
+    wheels = root / WHEELS.lstrip("/")
     run(
         *(sys.executable, "-m", "pip", "download", "-qq", f"--dest={wheels}", "--only-binary=:all:"),
         *(f"--python-version={PYTHON}", "-r", "run.txt", "-c", "constraints.txt"),
         cwd=ROOT / "requirements",
     )
     (root / PROJECT.lstrip("/")).mkdir()
-    inside(root, f"python3 -m venv {VENV}; {VENV}/bin/pip install -qq --no-index /root/wheels/*")
-    shutil.rmtree(wheels)
+    inside(root, f"python3 -m venv {VENV}; {VENV}/bin/pip install -qq --no-index {WHEELS}/*")

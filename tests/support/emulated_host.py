@@ -9,6 +9,7 @@ instructions (10^9 a second), so it is a slow but idle machine, however long the
 from __future__ import annotations
 
 import contextlib
+import json
 import socket
 import subprocess
 from collections.abc import Iterator
@@ -18,11 +19,20 @@ from pathlib import Path
 from ansible_collections.foundation.testbed.plugins.module_utils.vms.domain import EMULATED
 from cloud_image import run
 from debian13 import ENVIRONMENT
+from support import wait_until
 
 MEMORY_MIB, DISK = 4096, "10G"
+BOOT_S = 1800
+TRACES = "import json, support; print(json.dumps(support.traces_on_machine()))"
 NETWORK = "[Match]\nName=en*\n\n[Network]\nDHCP=ipv4\n"
-# Only a hypervisor needs these, and they take long to start.
-DISABLED_UNITS = ("libvirtd.service", "libvirt-guests.service", "virtlogd.service")
+# These take long to start, and few tests need them.
+DISABLED_UNITS = (
+    "libvirtd.service",
+    "libvirt-guests.service",
+    "virtlogd.service",
+    "docker.service",
+    "containerd.service",
+)
 
 
 @dataclass(frozen=True)
@@ -58,16 +68,27 @@ class EmulatedHost:
         assert done.returncode == 0, f"{script}: exit status {done.returncode}: {done.stdout[-6000:]}"
         return done.stdout
 
+    def traces(self) -> set[str]:
+        """Return everything that a lab could leave on the machine."""
+        by_kind = json.loads(self.run(f"PYTHONPATH=tests/integration python -c '{TRACES}'"))
+        by_kind["units"] = self.run(
+            "systemctl list-units --all --plain --no-legend 'foundation*'"
+        ).splitlines()
+        by_kind["AppArmor"] = self.run("ls /sys/kernel/security/apparmor/policy/namespaces").split()
+        return {f"{kind}: {line}" for kind, lines in by_kind.items() for line in lines}
+
 
 @contextlib.contextmanager
 def powered_on(root: Path, folder: Path) -> Iterator[EmulatedHost]:
-    """Make a disk of `root` in `folder` and start a machine with it; it answers ssh once it has booted."""
+    """Make a disk of `root` in `folder` and start a machine with it; yields it once it has booted."""
     _configure(root, folder)
     disk = folder / "disk"
     run("mke2fs", "-q", "-t", "ext4", "-d", str(root), str(disk), DISK)
     host = EmulatedHost(folder, _free_port())
     with subprocess.Popen(_command(root, disk, host.port), stdin=subprocess.DEVNULL) as machine:
         try:
+            wait_until(lambda: host.attempt("true").returncode == 0, "the host's ssh server", BOOT_S)
+            host.run("systemctl is-system-running --wait", BOOT_S)
             yield host
         finally:
             machine.kill()

@@ -60,7 +60,9 @@ def missing_consent(wanted: str) -> str:
 
 def missing_for_load(packages: list[str]) -> list[str]:
     """Return why this node cannot generate load: it may have been kept from a release without the client."""
-    installed = installed_packages(Path("/", STATUS).read_text(encoding="utf-8")) if packages else frozenset()
+    if not packages or not Path("/", STATUS).exists():  # without dpkg, a load names what it lacks
+        return []
+    installed = installed_packages(Path("/", STATUS).read_text(encoding="utf-8"))
     missing = [package for package in packages if package_name(package) not in installed]
     remedy = "use `generators: observers`, or `testbed down && testbed up`, which erases the lab's data"
     return [f"it cannot generate load without {listed(missing)}; {remedy}"] if missing else []

@@ -19,7 +19,7 @@ from typing import Any
 
 from ..linux.processes import of_units
 from ..linux.service_units import systemctl
-from ..paths import ENROLMENT
+from ..paths import ENROLMENT, UNITS_OF_IMAGE
 
 UNIT_TYPES = "service,socket,timer,path"
 PROPERTIES = (
@@ -39,9 +39,10 @@ def survey(named: Sequence[str]) -> dict[str, Any]:
         raise RuntimeError(f"systemctl list-units: {listing.stderr.strip()}")
     loaded = [unit["unit"] for unit in json.loads(listing.stdout) if unit["load"] == "loaded"]
     enrolled_s = ENROLMENT.stat().st_mtime
+    of_image = UNITS_OF_IMAGE.read_text(encoding="utf-8").split() if UNITS_OF_IMAGE.exists() else []
     existing = {name: unit for name, unit in zip(named, show(named)) if unit["LoadState"] != "not-found"}
     return {
-        "units": [_facts(unit, enrolled_s) for unit in sorted(show(loaded), key=_started_s)],
+        "units": [_facts(unit, enrolled_s, of_image) for unit in sorted(show(loaded), key=_started_s)],
         "real_names": {name: unit["Id"] for name, unit in existing.items()},
         "disabled_names": [
             name for name, unit in existing.items() if unit.get("UnitFileState") == "disabled"
@@ -66,12 +67,13 @@ def _started_s(unit: Properties) -> float:
     return int(unit.get("InactiveExitTimestampMonotonic") or 0) / 1e6
 
 
-def _facts(unit: Properties, enrolled_s: float) -> dict[str, Any]:
+def _facts(unit: Properties, enrolled_s: float, of_image: Sequence[str]) -> dict[str, Any]:
     is_enabled = unit.get("UnitFileState", "").startswith(("enabled", "generated"))
     booted_s = time.time() - time.monotonic()
     # After a reboot, every unit has started later than the enrolment.
     was_started = booted_s + _started_s(unit) > enrolled_s and not (is_enabled and _init_is_newer(enrolled_s))
     is_running = unit["SubState"] == "running"
+    is_wanted = was_started or unit["Id"] in of_image
     return {
         "name": unit["Id"],
         "state": unit["ActiveState"],
@@ -81,7 +83,7 @@ def _facts(unit: Properties, enrolled_s: float) -> dict[str, Any]:
         "file_state": unit.get("UnitFileState", ""),
         "is_triggered": bool(unit.get("TriggeredBy")),
         "programs": sorted({process.name for process in of_units([unit["Id"]])}) if is_running else [],
-        "is_touched": was_started or (is_running and _has_newer_file(_places(unit), enrolled_s)),
+        "is_touched": is_wanted or (is_running and _has_newer_file(_places(unit), enrolled_s)),
     }
 
 

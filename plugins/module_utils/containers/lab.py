@@ -19,7 +19,7 @@ from ..lab.node_spec import NodeSpec
 from ..lab.paths import LabPaths
 from ..lab.site_network import SiteNetwork
 from ..lab.ssh_greeting import answers_ssh
-from . import kernel_limits, shared_mount
+from . import apparmor, kernel_limits, shared_mount
 from .node import Node
 from .shared_disk import SharedDisk
 from .twin_state import TwinState, files_in_lab
@@ -172,6 +172,7 @@ class Lab:
             list(pool.map(lambda name: Node(self.paths, name).destroy(), names))
         bridge.remove(self.paths.testbed_id)
         SiteNetwork(self.paths).remove()
+        apparmor.remove(self.paths.testbed_id)
         SharedDisk(self.paths).remove()
         shared_mount.remove(self.paths.home)
         if self.paths.home.exists():

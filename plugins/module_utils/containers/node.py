@@ -20,11 +20,12 @@ from ..lab.command import LabError, run, wait_until
 from ..lab.keys import ensure_key
 from ..lab.node_spec import NodeSpec, identity_files
 from ..lab.paths import LabPaths, unpacked_images
+from ..lab.root_files import read_below, write_below
 from ..lab.site_network import ContainerLinks
 from ..lab.site_node import SiteNode
 from ..node_names import node_label
 from ..paths import CONTAINER, CONTAINER_IMAGES, SHARED_VOLUMES
-from . import disk, freezer
+from . import apparmor, disk, freezer, processors
 from .deployed_disk import DeployedDisk
 from .disk_limit import DiskLimit, can_limit
 from .shared_disk import SharedDisk
@@ -32,6 +33,7 @@ from .systemd_limits import limit_properties, systemd_view
 
 REBOOTED = 133
 """Exit status of systemd-nspawn when the node reboots and must be started again."""
+LIMITS_FILE = "etc/foundation-testbed/limits.json"
 
 
 class Node:
@@ -77,12 +79,12 @@ class Node:
         if spec.site and not spec.site.is_observer:
             files |= site_server.stand_in_files(site_server.machine_network_keys())
         for name, (text, mode) in files.items():
-            _write(self.paths.root / name, text, mode)
+            write_below(self.paths.root, name, text, mode)
         host_key = self.lab.host_key(self.name)
         ensure_key(host_key, self.machine)
         for suffix, mode in (("", 0o600), (".pub", 0o644)):
             text = host_key.with_name(host_key.name + suffix).read_text(encoding="utf-8")
-            _write(self.paths.root / f"etc/ssh/ssh_host_ed25519_key{suffix}", text, mode)
+            write_below(self.paths.root, f"etc/ssh/ssh_host_ed25519_key{suffix}", text, mode)
         self._record(spec)
         if self.has_disk():  # the node's identity must survive a power cut
             run(["sync", "--file-system", str(self.paths.disk)])
@@ -126,22 +128,40 @@ class Node:
                 ]
             )
 
+    def _site(self) -> Optional[SiteNode]:
+        site = (self.made_from() or {}).get("site")
+        return SiteNode.of(site) if site else None
+
     def site_links(self) -> Optional[ContainerLinks]:
         """Return the links of a node in a twin; None in any other lab."""
-        site = (self.made_from() or {}).get("site")
-        return ContainerLinks(self.lab, self.name, SiteNode.of(site)) if site else None
+        site = self._site()
+        return ContainerLinks(self.lab, self.name, site) if site else None
 
-    def boot_command(self) -> list[str]:
+    def boot_command(self, limits: Limits) -> list[str]:
         """Return the command that runs the node; in a twin, this writes the script that it names."""
         links = self.site_links()
         if links is None:
             return self._nspawn(f"--network-bridge={bridge.bridge_name(self.lab.testbed_id)}")
-        nspawn = self._nspawn(
-            "--private-network", "--network-namespace-path=/proc/self/ns/net", *site_server.NSPAWN_OPTIONS
-        )
+        options = ["--private-network", "--network-namespace-path=/proc/self/ns/net"]
+        if own := self._processors(limits):
+            options.append(f"--cpu-affinity={','.join(map(str, own))}")
+        nspawn = self._nspawn(*options, *site_server.NSPAWN_OPTIONS)
         script = self.paths.home / "boot.sh"
-        _write(script, links.boot_script(nspawn), 0o600)
+        write_below(
+            self.paths.home,
+            script.name,
+            links.boot_script(nspawn, apparmor.ensure(self.lab.testbed_id)),
+            0o600,
+        )
         return ["sh", "-e", str(script)]
+
+    def _processors(self, limits: Limits) -> list[int]:
+        """Return the processors of a twin's server; none for any other node, which may use them all."""
+        site = self._site()
+        if site is None or site.is_observer:
+            return []
+        place = self.lab.node_names().index(self.name)
+        return processors.choose(processors.of_machine(), limits.cpus, self.lab.testbed_id, place)
 
     def _nspawn(self, *network: str) -> list[str]:
         return [
@@ -170,7 +190,8 @@ class Node:
         ]
         if (shared := SharedDisk(self.lab).folder).exists():
             mounts.append(("--bind", shared, SHARED_VOLUMES))
-        return mounts if any(Path(image, "usr/bin/crun").exists() for image in images) else []
+        has_crun = any(Path(image, "usr/bin/crun").exists() for image in images)
+        return mounts if has_crun and self._site() is None else []
 
     def _tell(self, limits: Limits) -> None:
         """Write the limits to a file in the node, as its own control group does not always show them all."""
@@ -179,12 +200,9 @@ class Node:
             "disk_bytes": (self.made_from() or {}).get("disk_bytes"),
             "disk_limit": self.has_disk() and can_limit(Path("/proc/mounts").read_text(encoding="utf-8")),
         }
-        path, text = (
-            self.paths.root / "etc/foundation-testbed/limits.json",
-            json.dumps(values, sort_keys=True),
-        )
-        if not path.exists() or path.read_text(encoding="utf-8") != text:
-            _write(path, text, 0o644)
+        text = json.dumps(values, sort_keys=True)
+        if read_below(self.paths.root, LIMITS_FILE) != text:
+            write_below(self.paths.root, LIMITS_FILE, text)
 
     def unmount(self) -> None:
         """Unmount the node's root and its disk, which must not be in use; raises LabError."""
@@ -239,12 +257,12 @@ class Node:
                     "--collect",
                     *unit_properties(limits, self.paths.console),
                     "--",
-                    *self.boot_command(),
+                    *self.boot_command(limits),
                 ]
             )
             return
         self.group.create(limits)
-        command = self.boot_command()
+        command = self.boot_command(limits)
         if self.group.takes_supervisor:
             command = ["sh", "-c", f'while "$@"; [ $? -eq {REBOOTED} ]; do :; done', "node", *command]
         if (niceness := os.nice(0)) < 0:  # that of a power program
@@ -264,9 +282,14 @@ class Node:
 
     def set_limits(self, limits: Limits) -> bool:
         """Apply limits to the running node; returns whether they changed."""
+        has_changed = self.group.set_limits(limits) if self.group else self._set_limits_of_unit(limits)
+        if has_changed and (own := self._processors(limits)):
+            processors.confine(self.pids(), own)
+            self.boot_command(limits)  # for a reboot
         self._tell(limits)
-        if self.group is not None:
-            return self.group.set_limits(limits)
+        return has_changed
+
+    def _set_limits_of_unit(self, limits: Limits) -> bool:
         wanted = dict(item.split("=", 1) for item in limit_properties(limits))
         names = ",".join(line.split("=")[0] for line in systemd_view(limits))
         current = run(["systemctl", "show", self.unit, f"--property={names}"])
@@ -351,11 +374,3 @@ def unit_properties(limits: Limits, console: Path) -> list[str]:
     held += ["DevicePolicy=closed", "DeviceAllow=/dev/net/tun rwm", "DeviceAllow=char-pts rw"]
     output = [f"StandardOutput=append:{console}", f"StandardError=append:{console}"]
     return [f"--property={text}" for text in [*held, *output, *limit_properties(limits)]]
-
-
-def _write(path: Path, text: str, mode: int) -> None:
-    path.parent.mkdir(parents=True, exist_ok=True)
-    if path.is_symlink():
-        path.unlink()
-    path.write_text(text, encoding="utf-8")
-    path.chmod(mode)

@@ -6,12 +6,16 @@ from __future__ import annotations
 
 from ..lab.cgroup import Limits
 
+NO_SWAP = "MemorySwapMax=0"
+"""Swap has a limit of its own. Without one, a node at its memory limit is slowed down instead of killed."""
+
 
 def limit_properties(limits: Limits) -> list[str]:
     """Return the limits as properties of a systemd unit."""
     quota = f"{_hundredths_of_a_per_cent(limits.cpus) / 100:.12g}%"
     return [
         f"MemoryMax={limits.memory_bytes}",
+        NO_SWAP,
         f"CPUQuota={quota}",
         f"TasksMax={limits.pids}",
         f"CPUWeight={limits.cpu_weight}",
@@ -22,6 +26,7 @@ def systemd_view(limits: Limits) -> list[str]:
     """Return the limits as `systemctl show` prints them."""
     return [
         f"MemoryMax={limits.memory_bytes}",
+        NO_SWAP,
         f"CPUQuotaPerSecUSec={_seconds(limits.cpus)}",
         f"TasksMax={limits.pids}",
         f"CPUWeight={limits.cpu_weight}",

@@ -21,6 +21,10 @@ from ._press_unit import living, not_running
 KILL_S = 10.0
 # The `oom_score_adj` that makes a process the first victim.
 FIRST = 1000
+# Each step takes this share off a unit's memory: first its cache goes, and then one process.
+SQUEEZE_STEP = 1 / 8
+# The values of `Restart=` under which systemd treats an OOM kill as it treats any SIGKILL.
+ALIKE_FOR_BOTH = ("no", "always", "on-failure", "on-abnormal", "on-watchdog")
 
 
 class OomPress(Press):
@@ -36,6 +40,7 @@ class OomPress(Press):
         self.highest = 0
         self.own_group: Optional[Path] = None
         self.result = ""
+        self.misled_policy = ""
 
     @staticmethod
     def capable(program: Mapping[str, Any]) -> list[str]:
@@ -55,6 +60,8 @@ class OomPress(Press):
         main = processes.read_process(state.main_pid) if state.main_pid else None
         self.victim = main or next(iter(processes.of_units([self.unit])), None)
         self.own_group = group_of(self.unit)
+        if self.own_group is None:
+            self.misled_policy = misled_policy(service_units.properties(self.unit, ("Restart", "OOMPolicy")))
         score = _score(self.victim.pid) if self.victim else 0
         return {
             "unit": self.unit,
@@ -63,7 +70,8 @@ class OomPress(Press):
             if self.victim
             else None,
             "group": str(self.own_group) if self.own_group else None,
-            "group_max": (self.own_group / "memory.max").read_text().strip() if self.own_group else None,
+            "group_max": _limit(self.own_group, "memory.max"),
+            "group_swap_max": _limit(self.own_group, "memory.swap.max"),
         }
 
     def apply(self) -> None:
@@ -72,6 +80,7 @@ class OomPress(Press):
             raise RuntimeError(f"{self.unit} no longer has a process")
         self.kills = own_limits.oom_kills() or 0
         self.began_s = time.monotonic()
+        set_score(self.victim, FIRST)
         if self.own_group is not None:
             self._squeeze(self.own_group)
         else:
@@ -83,25 +92,24 @@ class OomPress(Press):
         self.kills_after = own_limits.oom_kills() or 0
 
     def _squeeze(self, group: Path) -> None:
-        """Lower the unit's own memory limit below its usage, and restore it after the kill."""
-        limit = group / "memory.max"
-        value = limit.read_text().strip()
-        used = int((group / "memory.current").read_text())
-        self.highest = used
+        """Lower the unit's own memory limit step by step until the kernel kills, and then restore it.
+
+        Each write waits for the kernel to reclaim or kill, so an idle unit is hit too.
+        """
+        limits = {name: _limit(group, name) for name in ("memory.max", "memory.swap.max")}
+        self.highest = int((group / "memory.current").read_text())
         try:
-            descriptor = os.open(limit, os.O_WRONLY | os.O_NONBLOCK)
-            try:
-                os.write(descriptor, str(max(used // 4, 2**20)).encode())
-            finally:
-                os.close(descriptor)
-            self._await_kill()
+            _set_limit(group, "memory.swap.max", "0")
+            while (own_limits.oom_kills() or 0) == self.kills and time.monotonic() < self.began_s + KILL_S:
+                used = int(_limit(group, "memory.current") or 0)
+                _set_limit(group, "memory.max", str(int(used * (1 - SQUEEZE_STEP))))
         finally:
-            with contextlib.suppress(OSError):  # the unit may be gone, and its cgroup with it
-                limit.write_text(value)
+            for name, value in limits.items():
+                _set_limit(group, name, value)
+        self._await_kill()
 
     def _lead(self, victim: Process) -> None:
-        """Make the process the first victim, then use up the node's memory."""
-        set_score(victim, FIRST)
+        """Use up the node's memory."""
         job = {"resource": "oom", "pid": victim.pid, "bytes": self.limit + 2**26, "left_s": KILL_S}
         self.child = _load.Child(self.name, job)
         try:
@@ -136,6 +144,7 @@ class OomPress(Press):
             "used_highest": self.highest,
             "limit": self.limit,
             "unit_result": self.result,
+            **({"misled_policy": {self.unit: self.misled_policy}} if self.misled_policy else {}),
             "mechanism": "the service's own limit"
             if self.own_group
             else "the node's limit, with the service as first victim",
@@ -150,10 +159,8 @@ class OomPress(Press):
         if process is not None:
             set_score(process, victim["score"])
         if undo["group"] is not None:
-            with contextlib.suppress(OSError):
-                limit = Path(undo["group"]) / "memory.max"
-                if limit.read_text().strip() != undo["group_max"]:
-                    limit.write_text(undo["group_max"])
+            _set_limit(Path(undo["group"]), "memory.max", undo["group_max"])
+            _set_limit(Path(undo["group"]), "memory.swap.max", undo.get("group_swap_max"))
         (state,) = service_units.show([undo["unit"]])
         if undo["was_wanted"] and not state.wanted:
             service_units.systemctl("reset-failed", undo["unit"])
@@ -170,6 +177,29 @@ def group_of(unit: str) -> Optional[Path]:
     place = own_limits.unified()
     group = place / below if place is not None and below else None
     return group if group is not None and os.access(group / "memory.max", os.W_OK) else None
+
+
+def misled_policy(properties: Mapping[str, str]) -> str:
+    """Return a unit's `Restart=` if it depends on whether systemd sees an OOM kill as one; else empty. Pure.
+
+    systemd sees that only in a control group of the unit with the memory controller of cgroup v2.
+    """
+    restart = properties.get("Restart", "no")
+    return "" if restart in ALIKE_FOR_BOTH or properties.get("OOMPolicy") == "continue" else restart
+
+
+def _limit(group: Optional[Path], name: str) -> Optional[str]:
+    """Return the value in a file of a control group; None if there is no such group or file."""
+    with contextlib.suppress(OSError):
+        return (group / name).read_text(encoding="ascii").strip() if group else None
+    return None
+
+
+def _set_limit(group: Path, name: str, value: Optional[str]) -> None:
+    """Write a limit, unless the kernel lacks it, or the unit is gone with its control group."""
+    if value is not None and _limit(group, name) not in (None, value):
+        with contextlib.suppress(OSError):
+            (group / name).write_text(value, encoding="ascii")
 
 
 def set_score(process: Process, score: int) -> None:

@@ -5,9 +5,12 @@
 from __future__ import annotations
 
 import re
+from functools import partial
 from pathlib import Path
+from typing import Optional
 from urllib.parse import unquote
 
+from . import apt_entries
 from .command import run
 
 HOST = Path("/")
@@ -18,20 +21,28 @@ _MIRROR_LIST = re.compile(r"\bmirror\+(?:file|copy):/+(\S+)")
 
 
 def for_suite(suite: str, host: Path = HOST) -> dict[str, str]:
-    """Return the host's Debian sources, rewritten for a suite, by file name; it may have none."""
+    """Return the host's sources of Debian, rewritten for a suite, by file name; it may have none."""
     if (host / OWN_SOURCES).is_file():
         text = (host / OWN_SOURCES).read_text(encoding="utf-8")
         return {"sources.list": re.sub(r"(?<=\s)(bookworm|trixie)\b", suite, text)}
     if not (own := _debian_suite(host)):
         return {}
     folder = host / "etc/apt/sources.list.d"
-    paths = [folder.with_suffix(""), *sorted(folder.glob("*.list")), *sorted(folder.glob("*.sources"))]
-    texts = {path.name: path.read_text(encoding="utf-8") for path in paths if path.is_file()}
-    return {
-        name: text.replace(own, suite).replace("keyring.pgp", "keyring.gpg")
-        for name, text in texts.items()
-        if is_debians(text)
-    }
+    usual = [folder.with_suffix(""), folder / "debian.sources"]
+    paths = dict.fromkeys([*usual, *sorted(folder.glob("*.list")), *sorted(folder.glob("*.sources"))])
+    texts = {path.name: path.read_text("utf-8", errors="replace") for path in paths if path.is_file()}
+    return apt_entries.of_debian(texts, own, suite, partial(_origin, host / "var/lib/apt/lists"))
+
+
+def _origin(lists: Path, uri: str, suite: str) -> Optional[str]:
+    """Return who has made an archive, by the Release file that apt has fetched; None without one."""
+    place = re.sub(r"^[\w+]+:/*([^/@]*@)?", "", uri).rstrip("/")
+    start = f"{place}/dists/{suite}/".replace("_", "%5f").replace("/", "_")
+    for path in lists.glob("*Release"):
+        if path.name.lstrip("_").startswith(start):
+            origin = re.search(r"^Origin: (.*)$", path.read_text("utf-8", errors="replace"), re.M)
+            return origin[1].strip() if origin else ""
+    return None
 
 
 def _debian_suite(host: Path) -> str:
@@ -44,11 +55,6 @@ def _debian_suite(host: Path) -> str:
 def keyring_options(host: Path = HOST) -> list[str]:
     """Return what makes mmdebstrap trust Debian's keys. Elsewhere, it finds them only with gpg."""
     return [] if _debian_suite(host) else [f"--keyring={KEYRING}"]
-
-
-def is_debians(text: str) -> bool:
-    """Return whether sources are Debian's. Other vendors, such as Docker, sign with keys that images lack."""
-    return "debian" in text.lower() and ("signed-by" not in text.lower() or "debian-archive" in text)
 
 
 def mirror_lists(text: str) -> list[str]:

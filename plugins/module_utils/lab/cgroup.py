@@ -34,6 +34,8 @@ CPU_WEIGHT = 100
 """Default weight of a group in systemd and cgroup v2; 1,024 in v1."""
 WEIGHTS = {1: ("cpu.shares", 262_144), 2: ("cpu.weight", 10_000)}
 """The file of a group's weight and its maximum, by version."""
+SWAP_FILES = {1: "memory.swappiness", 2: "memory.swap.max"}
+"""The file in which 0 keeps a group at its memory limit from swapping. A kernel without swap lacks it."""
 
 
 @dataclass(frozen=True)
@@ -177,6 +179,8 @@ class NodeGroup:
                         _lower_inner_quota(hierarchy.mount_point / self.below, quota)
                     for name, value in files.items():
                         changed |= _write_if_other(hierarchy.mount_point / self.below / name, value)
+            if (swap := hierarchy.mount_point / self.below / SWAP_FILES[hierarchy.version]).exists():
+                changed |= _write_if_other(swap, "0")
             if "cpu" in hierarchy.controllers:
                 weigh_lab(hierarchy, self.below.parent)
         return changed

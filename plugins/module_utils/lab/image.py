@@ -11,15 +11,17 @@ import json
 import re
 import shutil
 import tempfile
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import Any, TypedDict
+from typing import Any, Optional, TypedDict
 
 from ..linux.tools import missing_packages
 from ..shortfall import joined, package_shortfalls
 from . import apt_sources, nspawn_remains
 from .command import LabError, run
+from .image_layer import UNITS, WITH_MACHINES_NETWORK, Layer
 from .privileges import privilege_shortfalls
+from .root_files import path_below, vacate_below, write_below
 
 # Increase this when the steps below change the resulting file system.
 RECIPE_VERSION = 3
@@ -73,7 +75,6 @@ NODE_FILES = {
     "etc/ssh/sshd_config.d/testbed.conf": _SSHD,
     "etc/systemd/journald.conf.d/testbed.conf": _JOURNALD,
 }
-_NO_START = "#!/bin/sh\nexit 101\n"
 
 
 class _Packages(TypedDict):
@@ -84,10 +85,14 @@ class _Packages(TypedDict):
 
 
 class Recipe(_Packages, total=False):
-    """Everything that determines an image's content; `files` has the source, mode and checksum of each."""
+    """Everything that determines an image's content; `files` has the source, mode and checksum of each.
+
+    Only the packages in `enabling` keep the services that they enable.
+    """
 
     sources: list[str]
     files: dict[str, list[str]]
+    enabling: list[str]
 
 
 def recipe(packages: Sequence[str], below: str = "", suite: str = SUITE) -> Recipe:
@@ -95,17 +100,34 @@ def recipe(packages: Sequence[str], below: str = "", suite: str = SUITE) -> Reci
     return {"version": RECIPE_VERSION, "suite": suite, "packages": sorted(set(packages)), "below": below}
 
 
-def recipes(packages: Sequence[str], image: Mapping[str, Any]) -> list[Recipe]:
+def recipes(packages: Sequence[str], image: Mapping[str, Any], is_server: bool = False) -> list[Recipe]:
     """Return a node's base, and its layer if it needs one; `image` is as in cluster.yml. Raises OSError."""
     base = recipe(BASE_PACKAGES, suite=image.get("release", SUITE))
+    layer = layer_recipe(base, packages, image, is_server)
+    return [base, layer] if layer["packages"] or "files" in layer else [base]
+
+
+def layer_recipe(base: Recipe, packages: Sequence[str], image: Mapping[str, Any], is_server: bool) -> Recipe:
+    """Return the layer with the testbed's packages and the user's; raises OSError.
+
+    On a twin's server, the user's packages enable their services, as playbooks rely on that.
+    """
     debs = {f"{DEBS}/{number}.deb": path for number, path in enumerate(image.get("debs", ()))}
-    pinned = {re.split("[=/]", package)[0]: package for package in (*packages, *image.get("packages", ()))}
+    pinned = {_without_version(package): package for package in (*packages, *image.get("packages", ()))}
     layer = recipe([*pinned.values(), *debs], recipe_hash(base), base["suite"])
     if image.get("sources"):
         layer["sources"] = list(image["sources"])
     if files := {**image.get("files", {}), **debs}:
         layer["files"] = {to: file_source(Path(path)) for to, path in files.items()}
-    return [base, layer] if layer["packages"] or files else [base]
+    of_testbed = set(map(_without_version, packages))
+    of_user = [package for name, package in pinned.items() if name not in of_testbed]
+    if is_server and (of_user or debs):
+        layer["enabling"] = sorted([*of_user, *debs])
+    return layer
+
+
+def _without_version(package: str) -> str:
+    return re.split("[=/]", package)[0]
 
 
 def file_source(path: Path) -> list[str]:
@@ -140,8 +162,11 @@ class ImageStore:
         """Return whether the image still has to be built."""
         return not self.path(wanted).is_dir()
 
-    def ensure(self, wanted: Recipe) -> bool:
-        """Build the image if it is missing; returns whether it was built. Raises LabError."""
+    def ensure(self, wanted: Recipe, build: Optional[Callable[[Path], None]] = None) -> bool:
+        """Build the image if it is missing; returns whether it was built. Raises LabError.
+
+        `build` fills the image's empty folder. Without it, the image is made from Debian's archive.
+        """
         with self._locked():
             if not self.missing(wanted):
                 return False
@@ -150,8 +175,10 @@ class ImageStore:
             building = target.with_suffix(".building")
             building.mkdir()
             try:
-                if wanted["below"]:
-                    self._build_layer(building, self.folder / wanted["below"], wanted)
+                if build:
+                    build(building)
+                elif wanted["below"]:
+                    self._build_layer(building, wanted)
                 else:
                     self._build_base(building, wanted)
                 building.rename(target)
@@ -196,103 +223,27 @@ class ImageStore:
                 timeout_s=1800,
             )
         apt_sources.copy_mirror_lists(wanted["suite"], target)
-        _customise(target)
+        customise(target)
+        run(["systemctl", f"--root={target}", "enable", "systemd-networkd.service", "ssh.service"])
 
-    def _build_layer(self, target: Path, base: Path, wanted: Recipe) -> None:
-        mount_point = target.with_suffix(".mnt")
-        work = target.with_suffix(".work.building")
-        for folder in (mount_point, work):
-            folder.mkdir()
-        try:
-            run(
-                [
-                    "mount",
-                    "-t",
-                    "overlay",
-                    "overlay",
-                    "-o",
-                    f"lowerdir={base},upperdir={target},workdir={work}",
-                    str(mount_point),
-                ]
-            )
-            try:
-                _install(mount_point, wanted)
-            finally:
-                run(["umount", str(mount_point)])
-            _disable_services(target)
-        finally:
-            mount_point.rmdir()
-            shutil.rmtree(work)
+    def _build_layer(self, target: Path, wanted: Recipe) -> None:
+        layer = Layer(target, [self.folder / wanted["below"]], WITH_MACHINES_NETWORK)
+        with layer.mounted() as root:
+            apt_sources.copy_mirror_lists(wanted["suite"], root)  # a cached base may lack them
+            layer.add_sources(wanted.get("sources", ()), wanted.get("files", {}))
+            layer.apt_get("update")  # the base may be older than the mirror's packages
+        layer.install_all(wanted["packages"], wanted.get("enabling", ()), wanted.get("files", {}))
 
 
-def _disable_services(layer: Path) -> None:
-    """Disable a layer's services, so that a new node starts none; roles enable what they have configured.
-
-    Aliases are removed too: with one, systemd reports a unit as enabled, and no role would enable it again.
-    """
-    units = layer / "etc/systemd/system"
-    for link in [*units.glob("*.wants/*"), *units.glob("*.service")]:
-        if link.is_symlink() and str(link.readlink()) != "/dev/null":
-            link.unlink()
-
-
-def _install(root: Path, wanted: Recipe) -> None:
-    """Install files and packages over the hypervisor's network, without starting any services."""
-    inside = [
-        "systemd-nspawn", "--quiet", "-D", str(root), "--register=no", "--keep-unit", "--pipe",
-        "--resolv-conf=bind-host", "--setenv=DEBIAN_FRONTEND=noninteractive", "--as-pid2",
-    ]  # fmt: skip
-
-    def copy_files() -> None:
-        """Copy from inside, where links cannot lead out of the image."""
-        for to, (path, mode, _checksum) in wanted.get("files", {}).items():
-            run([*inside, f"--bind-ro={path}:/tmp/file", "install", "-DT", f"--mode={mode}", "/tmp/file", to])
-
-    policy = root / "usr/sbin/policy-rc.d"
-    _write(policy, _NO_START, 0o755)
-    _write(
-        root / "etc/apt/sources.list.d/testbed.list",
-        "".join(f"{line}\n" for line in wanted.get("sources", ())),
-    )
-    apt_sources.copy_mirror_lists(wanted["suite"], root)  # a cached base may lack them
-    copy_files()  # keys of sources, and .deb files
-    run([*inside, "apt-get", "update", "-q"])  # the base may be older than the mirror's packages
-    run(
-        [
-            *inside,
-            "apt-get",
-            "install",
-            "-y",
-            "-q",
-            "--no-install-recommends",
-            "-oDpkg::Options::=--force-confold",
-            *wanted["packages"],
-        ],
-        timeout_s=1800,
-    )
-    copy_files()  # again, to replace those of packages
-    policy.unlink()
-    shutil.rmtree(root / "var/cache/apt/archives", ignore_errors=True)
-
-
-def _customise(root: Path) -> None:
-    """Configure the base: enable networkd and sshd, mask unneeded units, remove the identity."""
+def customise(root: Path) -> None:
+    """Configure the base of any node: mask unneeded units, and remove the identity; raises LabError."""
     for path, text in NODE_FILES.items():
-        _write(root / path, text)
-    for key in (root / "etc/ssh").glob("ssh_host_*"):
+        write_below(root, path, text)
+    for key in path_below(root, "etc/ssh").glob("ssh_host_*"):
         key.unlink()
+    path_below(root, UNITS).mkdir(parents=True, exist_ok=True)
     for unit in MASKED_UNITS:
-        link = root / "etc/systemd/system" / unit
-        with contextlib.suppress(FileNotFoundError):
-            link.unlink()
-        link.symlink_to("/dev/null")
+        vacate_below(root, f"{UNITS}/{unit}").symlink_to("/dev/null")
     for name in ("etc/machine-id", "etc/hostname"):
-        _write(root / name, "")
-    (root / "etc/resolv.conf").unlink(missing_ok=True)
-    run(["systemctl", f"--root={root}", "enable", "systemd-networkd.service", "ssh.service"])
-
-
-def _write(path: Path, text: str, mode: int = 0o644) -> None:
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text(text, encoding="utf-8")
-    path.chmod(mode)
+        write_below(root, name, "")
+    vacate_below(root, "etc/resolv.conf")

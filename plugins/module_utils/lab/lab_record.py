@@ -65,13 +65,20 @@ def wanted_nodes(params: dict[str, Any]) -> list[Wanted]:
         Wanted(
             spec,
             {**node.get("declared", {"packages": node.get("packages", [])}), **_image_settings(node, params)},
-            frozenset(
-                map(package_name, set(node.get("packages", ())) - set(node.get("optional_packages", ())))
-            ),
+            _needed_packages(node),
             int(node.get("default_disk_bytes") or 0) or None,
         )
         for spec, node in zip(node_specs(params), params["nodes"])
     ]
+
+
+def _needed_packages(node: Mapping[str, Any]) -> frozenset[str]:
+    """Return the packages without which a node cannot be kept; the user's own image may lack any."""
+    if node.get("image", {}).get("from"):
+        return frozenset()
+    return frozenset(
+        map(package_name, set(node.get("packages", ())) - set(node.get("optional_packages", ())))
+    )
 
 
 def _image_settings(node: Mapping[str, Any], params: Mapping[str, Any]) -> Declared:
@@ -80,6 +87,8 @@ def _image_settings(node: Mapping[str, Any], params: Mapping[str, Any]) -> Decla
         return _own_image_settings(node["images"])
     image = dict(node.get("image", {}))
     image["release"] = None if image.get("release") == SUITE else image.get("release")
+    if image.get("from"):
+        image["from"] = Path(node["images"][-1]).name
     image["debs"] = [file_source(Path(path))[1:] for path in image.get("debs", ())]
     image["files"] = {to: file_source(Path(path))[1:] for to, path in image.get("files", {}).items()}
     return {f"image.{key}": value for key, value in image.items() if value}

@@ -11,7 +11,7 @@ from typing import Any, Optional
 
 from ..node_names import is_address, kernel_host_name
 from .cgroup import CPU_WEIGHT, Limits
-from .site_node import SiteNode, site_files
+from .site_node import APT_WITHOUT_PROXY, SiteNode, site_files
 
 AS_IN_DOCKER = (
     "etc/systemd/system/systemd-networkd.service.d/eth0.conf",
@@ -82,7 +82,10 @@ def identity_files(spec: NodeSpec, authorized_key: str, hosts: dict[str, str]) -
     root_key = {"root/.ssh/authorized_keys": (f"{authorized_key}\n", 0o600)}
     if spec.site:
         lab_address = f"{spec.address}/{spec.prefix_length}"
-        return {**site_files(spec.name, spec.site, lab_address, authorized_key), **root_key}
+        files = {**site_files(spec.name, spec.site, lab_address, authorized_key), **root_key}
+        if any(Path(image, "etc/apt").is_dir() for image in spec.images):
+            files[APT_WITHOUT_PROXY[0]] = (APT_WITHOUT_PROXY[1], 0o644)
+        return files
     host_lines = "".join(_host_line(name, address, spec.name) for name, address in sorted(hosts.items()))
     network = (
         f"[Match]\nName=host0\n\n[Network]\nAddress={spec.address}/{spec.prefix_length}\n"

@@ -17,7 +17,7 @@ import shutil
 from collections.abc import Sequence
 from pathlib import Path
 
-from . import bridge
+from . import bridge, fresh_network
 from .command import LabError, run
 from .paths import LabPaths
 from .site_node import SiteNode
@@ -116,6 +116,7 @@ class SiteNetwork:
             self._remove_namespace()
             self.namespace.touch()
             run(["unshare", f"--net={self.namespace}", "true"])
+            run([*self.inside, *fresh_network.reset_command()])
             settings = [
                 "net.ipv4.ip_forward=1",
                 "net.ipv4.icmp_ratelimit=0",
@@ -189,21 +190,25 @@ class ContainerLinks:
         self._lab_port = f"{self._prefix}-0"
         self._site_ports = [f"{self._prefix}-{number}" for number in range(1, len(site.links) + 1)]
 
-    def boot_script(self, nspawn: Sequence[str]) -> str:
-        """Return the script that plugs the node in, and then becomes the command `nspawn`."""
+    def boot_script(self, nspawn: Sequence[str], last_lines: Sequence[str] = ()) -> str:
+        """Return the script that plugs the node in, runs `last_lines`, and becomes the command `nspawn`."""
         on_host = "nsenter --net=/proc/self/fd/9"
         in_site = shlex.join(self._network.inside)
         ports = [(on_host, self._lab_port, bridge.bridge_name(self._lab.testbed_id), self._lab_mac())]
         for port, link in zip(self._site_ports, self._site.links):
             ports.append((in_site, port, site_bridge(link.network), link.mac))
-        lines = ['[ "$1" = inside ] || exec unshare --net sh -e "$0" inside 9< /proc/self/ns/net']
+        lines = [
+            '[ "$1" = inside ] || exec unshare --net sh -e "$0" inside 9< /proc/self/ns/net',
+            shlex.join(fresh_network.reset_command()),
+            f"{shlex.join(fresh_network.CONGESTION_CONTROL)} 2> /dev/null || true",
+        ]
         for number, (place, port, master, mac) in enumerate(ports):
             lines += [
                 f"{place} ip link delete {port} 2> /dev/null || true",
                 f"{place} ip link add {port} master {master} up type veth"
                 f" peer name eth{number} address {mac} netns $$",
             ]
-        lines.append(f"exec {shlex.join(nspawn)} 9<&-")
+        lines += [*last_lines, f"exec {shlex.join(nspawn)} 9<&-"]
         return "\n".join(lines) + "\n"
 
     def _lab_mac(self) -> str:

@@ -27,6 +27,11 @@ UNITS = "etc/systemd/system/foundation-testbed"
 NETWORK_UNIT = f"{UNITS}-site.service"
 """The only file of a twin's host that has its address in the lab."""
 SSHD = "foundation-testbed-sshd"
+APT_WITHOUT_PROXY = (
+    "etc/apt/apt.conf.d/99twin",
+    'Acquire::http::Proxy "DIRECT";\nAcquire::https::Proxy "DIRECT";\n',
+)
+"""The controller's proxy is out of reach. The site's router stands in for it while a playbook runs."""
 
 Files = dict[str, tuple[str, int]]
 """The text and mode of each file, by its path below the node's root."""
@@ -183,10 +188,6 @@ def _server_files(site: SiteNode, authorized_key: str) -> dict[str, str]:
         "etc/sudoers.d/foundation-testbed": _lines(
             *(f'"{user}" ALL=(ALL:ALL) NOPASSWD: ALL' for user in site.users)
         ),
-        # The controller's proxy is out of reach. The site's router stands in for it while a playbook runs.
-        "etc/apt/apt.conf.d/99twin": _lines(
-            'Acquire::http::Proxy "DIRECT";', 'Acquire::https::Proxy "DIRECT";'
-        ),
     }
 
 
@@ -257,7 +258,7 @@ def _first_boot_files(site: SiteNode) -> dict[str, str]:
             "[Unit]",
             "Description=First boot of this host",
             f"ConditionPathExists=!/{FOLDER}/{SSHD}",
-            "Before=ssh.service",
+            "Before=ssh.service sshd.service",
             "[Service]",
             "Type=oneshot",
             f"ExecStart=/bin/sh -e /{FOLDER}/first-boot",

@@ -1,10 +1,10 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What makes a node of a twin an ordinary Debian server.
+"""What makes a node of a twin an ordinary server.
 
 Any server gets a few commands at its first boot. A container also gets stand-ins for the kernel that it does
-not have: its own figures in /proc, and a `sysctl` that leaves the machine alone. They are copies of modules
-in `linux/`, as they must work at boot, before the node has an agent.
+not have: its own figures in /proc, and a /sys and a `sysctl` that leave the machine alone.
+They are copies of modules in `linux/`, as they must work at boot, before the node has an agent.
 """
 
 from __future__ import annotations
@@ -19,8 +19,8 @@ from typing import cast
 from ..linux import kernel_settings, own_limits, own_proc, stand_ins, sysctl_stand_in
 from ..linux.kernel_settings import MACHINE_KEYS, STAND_INS
 
-LOGIN_GROUPS = "adm,audio,cdrom,dialout,dip,floppy,plugdev,sudo,video"
-"""Those of the login user in Debian's cloud image."""
+LOGIN_GROUPS = "adm audio cdrom dialout dip floppy plugdev sudo video wheel"
+"""Those of the login user in the cloud images of Debian and Rocky Linux. No host has them all."""
 # The units that Debian enables, by their targets. An image's layer disables all that it installs.
 USUAL_UNITS = {"cron.service": "multi-user.target", "logrotate.timer": "timers.target"}
 NSPAWN_OPTIONS = ("--bind-ro=/sys/module",)
@@ -46,14 +46,21 @@ NO_SANDBOX = "".join(
 
 def first_boot_commands(users: Sequence[str]) -> list[str]:
     """Return the shell commands that finish a server, once its login users exist."""
-    commands = [f"usermod --append --groups {LOGIN_GROUPS} {user}" for user in users if user != "root"]
-    commands.append("echo LANG=C.UTF-8 > /etc/default/locale")
+    commands = [f"groups=$(getent group {LOGIN_GROUPS} | cut -d: -f1 | paste -sd,)"]
+    commands += [f'usermod --append --groups "$groups" {user}' for user in users]
+    if users:  # as with sudo, they need no password, for root has none
+        rule = f"auth sufficient pam_succeed_if.so quiet use_uid user in {':'.join(users)}"
+        commands.append(f"[ ! -e /etc/pam.d/su ] || sed -i '1i {rule}' /etc/pam.d/su")
+    commands += ["mkdir -p /etc/default", "echo LANG=C.UTF-8 > /etc/default/locale"]
     for unit, target in USUAL_UNITS.items():  # `systemctl enable` would reload systemd during the boot
         commands += [
-            f"mkdir -p /{UNITS}/{target}.wants",
-            f"ln -sf /lib/systemd/system/{unit} /{UNITS}/{target}.wants/",
+            f"if [ -e /lib/systemd/system/{unit} ]; then",
+            f"  mkdir -p /{UNITS}/{target}.wants",
+            f"  ln -sf /lib/systemd/system/{unit} /{UNITS}/{target}.wants/",
+            f"  systemctl start --no-block {unit} || true",  # an image may have masked it
+            "fi",
         ]
-    return [*commands, f"systemctl start --no-block {' '.join(USUAL_UNITS)}"]
+    return commands
 
 
 def stand_in_files(network_keys: dict[str, str]) -> dict[str, tuple[str, int]]:
@@ -69,8 +76,12 @@ def stand_in_files(network_keys: dict[str, str]) -> dict[str, tuple[str, int]]:
         f"{STAND_INS}/divert-sysctl": (
             "#!/bin/sh -e\n"
             f"[ ! -e {sysctl_stand_in.REAL_SYSCTL} ] || exit 0\n"
-            "path=$(dpkg-query --listfiles procps | grep 'bin/sysctl$')\n"
-            f"dpkg-divert --local --rename --divert {sysctl_stand_in.REAL_SYSCTL} $path\n"
+            "if path=$(dpkg-query --listfiles procps 2> /dev/null | grep 'bin/sysctl$'); then\n"
+            f"  dpkg-divert --local --rename --divert {sysctl_stand_in.REAL_SYSCTL} $path\n"
+            "else\n"
+            "  path=$(command -v sysctl) || exit 0\n"
+            f"  mv $path {sysctl_stand_in.REAL_SYSCTL}\n"
+            "fi\n"
             f"ln -s /{STAND_INS}/sysctl $path\n"
         ),
     }
@@ -113,7 +124,8 @@ def _units() -> dict[str, str]:
             "[Unit]\n"
             "Description=Memory, processors and kernel settings of this container\n"
             "DefaultDependencies=no\n"
-            "Before=systemd-sysctl.service sysinit.target shutdown.target\n"
+            "Before=systemd-sysctl.service systemd-tmpfiles-setup.service apparmor.service\n"
+            "Before=sysinit.target shutdown.target\n"
             "Conflicts=shutdown.target\n"
             "StartLimitIntervalSec=0\n"
             "[Service]\n"

@@ -21,6 +21,12 @@ STAND_INS = "usr/lib/foundation-testbed-twin"
 MACHINE_KEYS = f"{STAND_INS}/network-keys.json"
 """The network keys that can be set on the machine, with their values. A container sees only some of them."""
 STATE = "run/foundation-testbed-twin"
+KERNEL_FOLDERS = ("sys/devices/system", "sys/kernel/mm", "sys/module")
+"""The folders of /sys that roles tune. An overlay takes what a container writes there."""
+CHANGES = f"{STATE}/changes"
+"""The folder with the upper layers of these overlays, each at the path of its folder."""
+ONLINE_PROCESSORS = "sys/devices/system/cpu/online"
+APPARMOR_SWITCH = "sys/module/apparmor/parameters/enabled"
 
 # The keys of the IPC and UTS namespaces, which systemd-nspawn mounts read-only with all the rest.
 OWN_KEYS = (
@@ -168,10 +174,19 @@ class Kernel:
             for key, value in self.remembered().items()
             if (self.real_value(key) or "").split() != value.split()
         ]
-        return list(dict.fromkeys([*keys, *self._skipped_at_boot()]))
+        return list(dict.fromkeys([*keys, *self._written_in_vain(), *self._skipped_at_boot()]))
+
+    def _written_in_vain(self) -> Iterator[str]:
+        """Yield the files of /sys that were written since the boot, except by the stand-ins themselves."""
+        for path in sorted((self.root / CHANGES).rglob("*")):
+            name = str(path.relative_to(self.root / CHANGES))
+            if path.is_file() and name not in (ONLINE_PROCESSORS, APPARMOR_SWITCH):
+                yield f"/{name}"
 
     def _skipped_at_boot(self) -> Iterator[str]:
-        """Yield the modules, swap areas and kernel files that systemd silently skips in a container."""
+        """Yield the profiles, modules, swap areas and kernel files that systemd skips in a container."""
+        if (self.root / "etc/systemd/system/sysinit.target.wants/apparmor.service").is_symlink():
+            yield "AppArmor"
         for module, *_options in _rows(self.configuration_files("modules-load.d")):
             if not (self.root / "sys/module" / module.replace("-", "_")).exists():
                 yield f"module {module}"

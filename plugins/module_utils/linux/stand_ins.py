@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The program that makes a container's /proc look like that of a server; it runs in the node.
+"""The program that makes a container's /proc and /sys look like those of a server; it runs in the node.
 
 Its meminfo is an ordinary file that is written again every second. A file system in user space would be
 exact, but every reader would hang or fail whenever a fault hit its process.
@@ -16,7 +16,16 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from . import own_limits, own_proc
-from .kernel_settings import LEAKING_KEYS, OWN_KEYS, STATE, Kernel
+from .kernel_settings import (
+    APPARMOR_SWITCH,
+    CHANGES,
+    KERNEL_FOLDERS,
+    LEAKING_KEYS,
+    ONLINE_PROCESSORS,
+    OWN_KEYS,
+    STATE,
+    Kernel,
+)
 
 FOLDER = Path("/", STATE)
 REFRESH_S = 1.0
@@ -43,6 +52,34 @@ def mount_all() -> None:
         _bind(Path("/proc/sys", key), Path("/proc/sys", key), 0)
     for key in LEAKING_KEYS:
         _bind(Path("/proc/sys", key), Path("/proc/sys", key), READ_ONLY)
+    for name in KERNEL_FOLDERS:
+        _cover(name)
+    # Otherwise, systemd would try to load profiles exactly on those machines that have AppArmor.
+    _replace_kernel_file(APPARMOR_SWITCH, "N")
+    _show_processors()
+
+
+def _cover(name: str) -> None:
+    """Let writes to a folder of /sys go to an overlay; without one, they fail."""
+    upper = Path("/", CHANGES, name)
+    work = FOLDER / "work" / name
+    for folder in (upper, work):
+        folder.mkdir(parents=True, exist_ok=True)
+    with contextlib.suppress(OSError):
+        layers = f"lowerdir=/{name},upperdir={upper},workdir={work}"
+        _mount(Path("overlay"), Path("/", name), 0, b"overlay", layers.encode())
+
+
+def _show_processors() -> None:
+    """List only the processors that this container runs on; the C library counts them there."""
+    _replace_kernel_file(ONLINE_PROCESSORS, ",".join(map(str, sorted(os.sched_getaffinity(1)))))
+
+
+def _replace_kernel_file(name: str, value: str) -> None:
+    path = Path("/", name)
+    with contextlib.suppress(OSError):
+        if path.exists():
+            path.write_text(f"{value}\n", encoding="ascii")
 
 
 def keep_fresh() -> None:
@@ -52,6 +89,7 @@ def keep_fresh() -> None:
         _overwrite("meminfo", _meminfo())
         if (cpus := own_limits.cpu_limit()) != shown_cpus:
             _overwrite("cpuinfo", own_proc.cpuinfo(_machine("cpuinfo"), cpus))
+            _show_processors()
             shown_cpus = cpus
         time.sleep(REFRESH_S)
 
@@ -81,9 +119,9 @@ def _bind(source: Path, target: Path, flags: int) -> None:
         _mount(source, target, BIND | REMOUNT | flags)
 
 
-def _mount(source: Path, target: Path, flags: int) -> None:
+def _mount(source: Path, target: Path, flags: int, kind: bytes = b"", options: bytes = b"") -> None:
     libc = ctypes.CDLL(None, use_errno=True)
-    if libc.mount(bytes(source), bytes(target), None, ctypes.c_ulong(flags), None) != 0:
+    if libc.mount(bytes(source), bytes(target), kind or None, ctypes.c_ulong(flags), options or None) != 0:
         raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()), str(target))
 
 

@@ -20,6 +20,7 @@ from types import FrameType
 from typing import Optional
 
 from ..linux import own_limits
+from . import plain_exporter
 from .live import live_metrics
 
 EXPORTER = "/usr/bin/prometheus-node-exporter"
@@ -109,7 +110,10 @@ def main(arguments: list[str]) -> int:
     signal.signal(signal.SIGTERM, _leave)
     path = Path(folder) / "testbed.prom"
     disk, count = DiskWrites(), 0
-    child = subprocess.Popen(exporter_command(address, folder, own_limits.in_container()))
+    command = exporter_command(address, folder, own_limits.in_container())
+    if not Path(EXPORTER).exists():
+        command = [sys.executable, "-m", plain_exporter.__name__, address, str(path)]
+    child = subprocess.Popen(command)
     signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGCHLD])  # `child.wait` would poll 20 times a second
     try:
         while child.poll() is None:

@@ -12,6 +12,7 @@ from ..inputs.fields import short_name
 from ..inputs.validation import no_effect, word
 from ..system.role_files import never_reads
 from .description import Cluster
+from .image import merged
 
 
 def cluster_warnings(cluster: Cluster, roles: Mapping[str, Path]) -> Iterator[Mistake]:
@@ -29,7 +30,7 @@ def cluster_warnings(cluster: Cluster, roles: Mapping[str, Path]) -> Iterator[Mi
         if all(getattr(node.resource_limits, key) is not None for node in nodes):
             yield no_effect(f"resource_limits.{key}", "every node has its own")
     for key in sorted(cluster.image.given.keys() - {"release"}):  # observers use the release
-        if all(key in node.image.given for node in nodes):
+        if all(key in merged([*cluster.images_of_groups(node).values(), node.image]) for node in nodes):
             yield no_effect(f"image.{key}", "every node has its own")
     if latency and cluster.links and all(link.latency is not None for link in cluster.links):
         yield no_effect("network_latency", "every link has its own")

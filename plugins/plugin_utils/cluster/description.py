@@ -30,7 +30,7 @@ from ..inputs.validation import Source, parse_model
 from . import baremetal as cluster_baremetal
 from . import vm as cluster_vm
 from .attach import Attach, attach_problems
-from .image import Image
+from .image import BASES, Image, contradiction, merged
 from .link_spec import Kind, LinkOrPair, NetworkLatency
 from .site import KeyName, Site, keys_without_twin, lay_out_site
 from .subnet import Subnet
@@ -135,7 +135,7 @@ class NodeSpec(cluster_baremetal.ExistingHost):
     config_overrides: dict[str, Any] = Field(default={})
     """Ansible variables of this node. Each name starts with one of its systems, such as `etcd_`."""
     image: Image = Image()
-    """The software of this node. Each key replaces that of the cluster.
+    """The software of this node. Each key replaces that of its groups and of the cluster.
     Default: the cluster's
     """
     resource_limits: ResourceLimits = ResourceLimits()
@@ -219,6 +219,10 @@ class Cluster(HandWritten):
     image: Image = Image()
     """The software of the nodes.
     Default: Debian 12
+    """
+    group_images: dict[GroupName, Image] = Field(default={})
+    """The `image` of the nodes in some groups, such as `{db: {from: "ubuntu:24.04"}}`. Each key replaces that
+    of the cluster.
     """
     resource_limits: ResourceLimits = ResourceLimits()
     """The limits of every node."""
@@ -364,6 +368,23 @@ class Cluster(HandWritten):
         observers = zip(self.observer_names, self.baremetal.observers, strict=True)
         return {**dict(observers), **{node.name: node for node in self.nodes}}
 
+    @property
+    def images(self) -> dict[str, Image]:
+        """Every `image` in the description, by its key."""
+        return {
+            "image": self.image,
+            **{f"group_images.{group}": image for group, image in self.group_images.items()},
+            **{f"nodes[{place}].image": node.image for place, node in enumerate(self.nodes)},
+        }
+
+    def images_of_groups(self, node: NodeSpec) -> dict[str, Image]:
+        """Return the images of a node's groups, by group."""
+        return {group: image for group, image in self.group_images.items() if group in node.groups}
+
+    def image_of(self, node: NodeSpec) -> dict[str, Any]:
+        """Return the keys of `image` that hold for a node."""
+        return merged([self.image, *self.images_of_groups(node).values(), node.image])
+
     def members(self, system: str) -> list[str]:
         """Return the names of the nodes that run a system."""
         return [
@@ -421,17 +442,30 @@ def parse_cluster(
 
 
 def _image_problems(cluster: Cluster, folder: Path) -> Iterator[Mistake]:
-    images = {
-        "image": cluster.image,
-        **{f"nodes[{i}].image": node.image for i, node in enumerate(cluster.nodes)},
-    }
-    for key, image in images.items():
+    yield from _group_image_problems(cluster)
+    for key, image in cluster.images.items():
         if image.given and (cluster.provider == "baremetal" or (cluster.vm and cluster.vm.image)):
             yield Mistake(key, given="for bare metal or with vm.image", allowed="where the testbed builds it")
         elif (image.debs or image.files) and cluster.vm and cluster.vm.hypervisor:
             yield Mistake(key, given="local files for a remote hypervisor", allowed="sources and packages")
+        elif image.from_ and not (cluster.twin and cluster.provider == "container"):
+            yield Mistake(f"{key}.from", given=quoted(image.from_), allowed="only in a twin of containers")
+        elif key != "image" and image.given.keys() >= BASES:
+            yield Mistake(key, given="from and release", allowed="one of them")
         else:
             yield from (problem.under(key) for problem in image.locate(folder))
+
+
+def _group_image_problems(cluster: Cluster) -> Iterator[Mistake]:
+    groups = cluster.node_groups()
+    yield from (
+        not_among("group_images", name, groups) for name in cluster.group_images if name not in groups
+    )
+    for node in cluster.nodes:
+        if clash := contradiction(cluster.images_of_groups(node)):
+            one, other, key = clash
+            given = f"a different {key} for {one} and {other}, which both have {node.name}"
+            yield Mistake("group_images", given=given, allowed="one for each node")
 
 
 def _unknown_applications(key: str, given: list[str], applications: set[str]) -> list[Mistake]:

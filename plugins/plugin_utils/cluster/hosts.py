@@ -112,7 +112,7 @@ def expand(
         host["groups"] += [group for group, ends in linked.items() if node.name in ends]
         host["groups"] += [] if linked else [kind_group(topology)]
         host["vars"].update({**host_vars(topology, node.name), **node.config_overrides})
-        host["vars"]["testbed_image"] = cluster.image.given | node.image.given
+        host["vars"]["testbed_image"] = cluster.image_of(node)
         if cluster.allow_outages and cluster.provider == "container":
             host["vars"]["testbed_default_disk_bytes"] = DEFAULT_DISK_BYTES
         hosts.append(host)
@@ -242,6 +242,7 @@ def lab_vars(cluster: Cluster, state_dir: str = STATE_DIR) -> dict[str, Any]:
         "testbed_has_metrics": cluster.metrics and not cluster.attach,
         **_subnet_vars(cluster),
         **({"testbed_floating_addresses": cluster.twin.floating_addresses} if cluster.twin else {}),
+        **({"testbed_has_own_images": True} if any(image.from_ for image in cluster.images.values()) else {}),
         **({"testbed_is_twin": True} if cluster.twin else {}),
         "testbed_systems": list(map(short_name, cluster.system_names())),
     }

@@ -1,10 +1,12 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The software of a node: its Debian release, and what is added to the packages of its systems."""
+"""The software of a node: its Debian release or the user's image, and what is added to that."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from itertools import combinations
 from pathlib import Path
 from typing import Annotated, Any, Literal
 
@@ -12,18 +14,30 @@ from pydantic import BeforeValidator, Field
 
 from ...module_utils.mistake import Mistake
 from ...module_utils.values import text
+from ..images.origin import FILES, is_root_archive
 from ..inputs.hand_written import HandWritten
 
 Source = Annotated[str, BeforeValidator(text(r"deb [^\n]+", "a line of sources.list, starting with deb"))]
 Package = Annotated[str, BeforeValidator(text(r"[a-z0-9][\w.+:~*=/-]+", "NAME, NAME=VERSION or NAME/SUITE"))]
 Target = Annotated[str, BeforeValidator(text(r"(/[^/\n]+)+", "the absolute path of a file on the node"))]
+HostImage = Annotated[
+    str, BeforeValidator(text(r"[^\s-][^\n\0]{0,1000}", "the name of an image, or the path of a tar file"))
+]
+BASES = {"from", "release"}
+"""The keys that choose a node's distribution; each replaces the other."""
 
 
 class Image(HandWritten):
-    """`image` of a cluster or of a node; keys of a node replace those of the cluster."""
+    """`image` of a cluster, a group or a node; the keys of the narrower one replace those of the wider."""
 
+    from_: HostImage | None = Field(default=None, alias="from")
+    """Only for the containers of a twin: [your own image](host-images.md), such as `ubuntu:24.04`, or the
+    path of a tar file with a root file system.
+    """
     release: Literal["bookworm", "trixie"] = "bookworm"
-    """The Debian release: `bookworm` is 12, and `trixie` is 13."""
+    """The Debian release: `bookworm` is 12, and `trixie` is 13. With `from`, it is only that of the
+    observers.
+    """
     sources: list[Source] = Field(default=[])
     """Further sources for apt."""
     packages: list[Package] = Field(default=[])
@@ -41,10 +55,51 @@ class Image(HandWritten):
                 Mistake(key, given=repr(path), allowed=f"an existing file, relative to {folder}")
                 for path in missing
             )
+        yield from self._locate_own_image(folder)
         self.debs[:] = [str((folder / path).resolve()) for path in self.debs]
         self.files.update({to: str((folder / path).resolve()) for to, path in self.files.items()})
+
+    def _locate_own_image(self, folder: Path) -> Iterator[Mistake]:
+        name = self.from_ or ""
+        transport, _colon, rest = name.partition(":")
+        if is_root_archive(name):
+            path = (folder / Path(name).expanduser()).resolve()
+            self.from_ = str(path)
+        elif transport in FILES:
+            file, colon, tag = rest.partition(":")
+            path = (folder / Path(file).expanduser()).resolve()
+            self.from_ = f"{transport}:{path}{colon}{tag}"
+        else:
+            if name and not re.fullmatch(r"\w[\w.:/@+-]*", name):
+                allowed = "the name of an image, or the path of a file that ends like .tar or .tar.gz"
+                yield Mistake("from", given=repr(name), allowed=allowed)
+            return
+        if not (path.is_file() or (transport == "oci" and path.is_dir())):
+            yield Mistake("from", given=repr(name), allowed=f"an existing file, relative to {folder}")
 
     @property
     def given(self) -> dict[str, Any]:
         """The keys that the user has set."""
-        return self.model_dump(exclude_unset=True)
+        return self.model_dump(exclude_unset=True, exclude_none=True, by_alias=True)
+
+
+def merged(images: Iterable[Image]) -> dict[str, Any]:
+    """Return the keys of a node, from the widest of its images to the narrowest."""
+    keys: dict[str, Any] = {}
+    for image in images:
+        if BASES & image.given.keys():
+            keys = {key: value for key, value in keys.items() if key not in BASES}
+        keys |= image.given
+    if "from" in keys:
+        keys.pop("release", None)
+    return keys
+
+
+def contradiction(images: Mapping[str, Image]) -> tuple[str, str, str] | None:
+    """Return two groups whose images differ in a key that both have, and that key."""
+    for (one, first), (other, second) in combinations(images.items(), 2):
+        for key in first.given:
+            rivals = BASES if key in BASES else {key}
+            if rivals & second.given.keys() and first.given[key] != second.given.get(key):
+                return one, other, key
+    return None

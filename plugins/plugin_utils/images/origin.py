@@ -21,6 +21,8 @@ from .service import Container
 FILES = ("oci", "oci-archive", "docker-archive")
 PROGRAMS = ("docker", "podman", "buildah")
 STORES = {"docker-daemon": PROGRAMS[:1], "containers-storage": PROGRAMS[1:]}
+ROOT_ARCHIVE = "root-archive:"
+"""In the name of an origin, this comes before the path of a tar file with a root file system."""
 INDEXES = ("index.json", "manifest.json")
 
 
@@ -64,6 +66,20 @@ def find(container: Container, folder: Path) -> Origin:
     # skopeo refuses a tag beside a digest.
     remote = Origin("docker://" + re.sub(r":[\w.-]+@", "@", name.removeprefix("docker://")))
     return Origin(remote.name, manifest_digest(remote)) if policy == "always" else remote
+
+
+def is_root_archive(name: str) -> bool:
+    """Return whether the name of a host's image is the path of a tar file."""
+    is_tar_file = re.search(r"\.(tar(\.(gz|xz|zst|bz2))?|tgz|txz)$", name, re.IGNORECASE)
+    return bool(is_tar_file) and name.partition(":")[0] not in FILES
+
+
+def find_host_image(name: str) -> Origin:
+    """Return the origin of a host's image, in whose name any path is absolute; raises OSError."""
+    if not is_root_archive(name):
+        return find(Container.model_construct(image=name), Path())
+    status = Path(name).stat()
+    return Origin(ROOT_ARCHIVE + name, f"{status.st_size} {status.st_mtime_ns}")
 
 
 def may_be_pulled(container: Container) -> bool:

@@ -25,8 +25,9 @@ from ..inputs.validation import InputError
 from .allowance import DEFAULT_BYTES, SETTING
 from .archives import checked_source
 from .layout import check_layers, check_types, is_gzipped
-from .origin import Origin, manifest_digest
+from .origin import ROOT_ARCHIVE, Origin, manifest_digest
 from .programs import output_of, size_watch
+from .root_archive import as_image
 
 # Names that Docker takes for an architecture, but skopeo does not.
 ARCHITECTURES = {"x86_64": "amd64", "x86-64": "amd64", "aarch64": "arm64", "i386": "386"}
@@ -79,12 +80,20 @@ class Store:
 
     def fetch(self, origin: Origin, platform: str) -> Image:
         """Return an image, which is fetched unless the cache has it; raises OSError or ValueError."""
-        key = ascii([origin, platform, *origin.edition])
-        record = self.folder / f"{sha256(key.encode()).hexdigest()}.json"
+        record = self._record(origin, platform)
         with self._alone() as work:
             if not (record.exists() and self._has(Image(**read_json(record)))):
                 write_json(record, asdict(self._copy(origin, platform, work)), durable=True)
             return Image(**read_json(record))
+
+    def cached(self, origin: Origin, platform: str) -> Image | None:
+        """Return an image if it has been fetched; raises OSError or ValueError."""
+        record = self._record(origin, platform)
+        return Image(**read_json(record)) if record.exists() else None
+
+    def _record(self, origin: Origin, platform: str) -> Path:
+        key = ascii([origin, platform, *origin.edition])
+        return self.folder / f"{sha256(key.encode()).hexdigest()}.json"
 
     def _has(self, image: Image) -> bool:
         """Whether the cache has a sound copy of an image. Releases up to 0.8 stored copies unchecked."""
@@ -132,6 +141,8 @@ class Store:
         if origin.name.startswith("docker://"):
             digest = origin.stamp or manifest_digest(origin)
             return re.sub(r"(@.*|:[\w.-]+)$", "", origin.name) + f"@{digest}", digest
+        if origin.name.startswith(ROOT_ARCHIVE):
+            return as_image(Path(origin.name.removeprefix(ROOT_ARCHIVE)), work, self.limit), ""
         return checked_source(origin.name, work, self.limit), ""
 
     def _checked_copy(self, command: list[str], image: Image, layout: Path) -> Path:

@@ -9,12 +9,14 @@ for the keys of `molecule.yml`.
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from ipaddress import IPv4Interface
 from typing import Annotated, Any, Literal
 
 from pydantic import Field
 
+from ...module_utils.mistake import Mistake
+from ...module_utils.words import listed
 from ..cluster.baremetal import Address
 from ..cluster.description import SystemName
 from ..cluster.twin import InterfaceName, Network
@@ -36,7 +38,21 @@ FIXED_KEYS = {
     **{key: f"driver.{key}" for key in ("provider", "subnet", "image", "resource_limits", "allow_outages")},
     **{key: f"driver.{key}" for key in ("networks", "users", "floating_addresses", "reserved_addresses")},
 }
+# The keys of Molecule's drivers for Docker and Podman. A host is a whole server, and needs none of them.
+CONTAINER_KEYS = frozenset({
+    "buildargs", "cacert_path", "capabilities", "cert_path", "cgroup_manager", "cgroupns_mode", "command",
+    "command_handling", "comparisons", "container_default_behavior", "cpus", "detach", "devices",
+    "dns_servers", "docker_host", "docker_networks", "dockerfile", "env", "etc_hosts", "exposed_ports",
+    "extra_opts", "force_kill", "hostname", "ip", "keep_volumes", "key_path", "kill_signal", "labels",
+    "links", "memory", "memory_swap", "mounts", "network", "network_mode", "networks", "override_command",
+    "pid_mode", "platform", "pre_build_image", "privileged", "published_ports", "pull", "purge_networks",
+    "registry",
+    "restart_policy", "restart_retries", "rootless", "runtime", "security_opts", "shm_size", "stop_signal",
+    "storage_driver", "storage_opt", "sysctls", "systemd", "tls_verify", "tmpfs", "tty", "ulimits", "user",
+    "volumes",
+})  # fmt: skip
 _RENAMED_KEYS = (
+    (r"^nodes(\[\d+\])\.image\.from", r"platforms\1.image"),
     (r"^nodes(\[\d+\])\.interfaces", r"platforms\1.addresses"),
     (r"^nodes(?=\[|$)|^node_count$", "platforms"),
     (r"^twin\.arguments", "ansible.executor.args.ansible_playbook"),
@@ -80,6 +96,7 @@ class Platform(HandWritten):
     children: list[str] = Field(default=[])
     addresses: dict[InterfaceName, Address] = Field(default={})
     aliases: Any = None
+    image: Annotated[str, Field(min_length=1)] | None = None
     resource_limits: Any = None
 
 
@@ -106,7 +123,23 @@ def parse_keys(config: Mapping[str, Any], source: Source) -> LabKeys:
         for key, value in config["driver"].items()
         if (key, value) not in MOLECULES_DEFAULTS.items()
     }
-    return parse_model(LabKeys, {"driver": driver, "platforms": config["platforms"]}, source)
+    platforms = config["platforms"]
+    if isinstance(platforms, list):
+        platforms = [_without_container_keys(platform) for platform in platforms]
+    return parse_model(LabKeys, {"driver": driver, "platforms": platforms}, source)
+
+
+def _without_container_keys(platform: Any) -> Any:
+    if not isinstance(platform, dict):
+        return platform
+    return {key: value for key, value in platform.items() if key not in CONTAINER_KEYS}
+
+
+def ignored_keys(config: Mapping[str, Any]) -> Iterator[Mistake]:
+    """Yield a warning for each platform with keys for Docker or Podman; `parse_keys` has accepted them."""
+    for place, platform in enumerate(config["platforms"]):
+        if keys := [key for key in platform if key in CONTAINER_KEYS]:
+            yield Mistake(f"platforms[{place}]", f"this driver ignores Docker's {listed(keys)}")
 
 
 def describe_hosts(keys: LabKeys, testbed_id: str, default_subnet: str) -> dict[str, Any]:
@@ -131,6 +164,7 @@ def _describe_node(platform: Platform) -> dict[str, Any]:
         **platform.model_dump(include={"name", "aliases", "resource_limits"}, exclude_none=True),
         "groups": [group for group in groups if group not in IMPLICIT_GROUPS],
         "interfaces": platform.addresses,
+        **({"image": {"from": platform.image}} if platform.image else {}),
     }
 
 

@@ -28,6 +28,7 @@ from ..cluster.hosts import STATE_DIR, expand
 from ..cluster.site import lay_out_site
 from ..cluster.twin_hosts import TwinLab, twin_lab
 from ..inputs.arguments import INVENTORY_OPTIONS, split_option
+from ..inputs.ownership import HANDS_OVER
 from ..inputs.validation import InputError
 from ..project.commands.playing import as_text
 from ..project.node_access import environment
@@ -35,7 +36,7 @@ from ..twin.inputs import Inputs, differences, read_inputs, store
 from ..twin.logins import root_login
 from ..twin.playbooks import Deployment
 from ..users_ansible.installation import PROGRAM, UsersAnsible, find_ansible
-from .description import changed_key, describe_hosts, molecules_key
+from .description import changed_key, describe_hosts, ignored_keys, molecules_key
 from .record import LabRecord, free_subnet
 from .scenario import MoleculeScenario
 
@@ -68,6 +69,8 @@ class MoleculeLab:
         """Check all input, create the hosts, and tell the driver how to reach them."""
         self._scenario.check()
         fault_scenarios = self._scenario.all_fault_scenarios()
+        for warning in ignored_keys(self._scenario.config):
+            print(f"warning: {self._scenario.source.located(warning)}")
         self._reserve()
         try:
             twin, file = self._twin()
@@ -104,7 +107,8 @@ class MoleculeLab:
         """Remove whatever exists of the lab. It reads none of the user's files, so no mistake blocks it."""
         if hosts := self._record.hosts():
             twin = {"folder": ".", "inventories": ["none"], "playbooks": ["none"], **hosts["twin"]}
-            bare = {**hosts, "applications": [], "image": {}, "twin": twin}
+            nodes = [{**node, "image": {}} for node in hosts["nodes"]]
+            bare = {**hosts, "applications": [], "image": {}, "nodes": nodes, "twin": twin}
             file = self._record.write_cluster(self._scenario.name, bare)
             if status := self._play(file, "foundation.testbed.destroy", heeds_interrupt=False):
                 return status
@@ -158,7 +162,11 @@ class MoleculeLab:
             cluster = parse_cluster(
                 described, scenario.source.name, set(hosts["applications"]), scenario.folder, molecules_key
             )
-        return cluster, {**described, "image": cluster.image.given}
+        nodes = [
+            {**given, "image": node.image.given}
+            for given, node in zip(described["nodes"], cluster.nodes, strict=True)
+        ]
+        return cluster, {**described, "image": cluster.image.given, "nodes": nodes}
 
     def _read_inputs(self, twin: TwinLab) -> tuple[UsersAnsible, Inputs]:
         ansible = find_ansible(twin.folder, twin.site.twin.ansible_playbook)
@@ -191,6 +199,7 @@ class MoleculeLab:
             "ANSIBLE_STDOUT_CALLBACK": "foundation.testbed.quiet",
             "TESTBED_LOG": str(scenario.runs / "ansible.log"),
             "PWD": str(scenario.project),
+            HANDS_OVER: "1",
         }
         usual = signal.signal(signal.SIGINT, lambda _number, _frame: None)  # the playbook ends in order
         try:

@@ -9,6 +9,7 @@ import sys
 import click
 
 from ..inputs.exit_status import ExitStatus
+from ..inputs.ownership import hand_over_at_exit
 from ..manual import CONTENTS
 from ..version import VERSION
 from .commands import cluster, preparing, results, testing
@@ -56,6 +57,7 @@ def testbed() -> None:
 
 def main() -> None:
     """Run the command line."""
+    hand_over_at_exit()
     try:
         testbed(prog_name="testbed", standalone_mode=False)
     except click.ClickException as error:

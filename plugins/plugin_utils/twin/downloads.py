@@ -80,6 +80,14 @@ class DownloadRules:
         """Return whether `twin.downloads` lists a host."""
         return host not in self.original_names and any(_matches(rule, host, port) for rule in self.allowed)
 
+    def opens(self, source: AptSource) -> bool:
+        """Return whether a package manager can use an archive."""
+        return (
+            self.allows(source.host, source.port)
+            or self.is_encrypted_source(source.host, source.port)
+            or self.is_package_file(source.host, source.port, f"{source.path}dists/any")
+        )
+
     def is_in_site(self, address: str) -> bool:
         """Return whether an address, as the controller has resolved it, lies in the original site."""
         return address in self.original_names or any(

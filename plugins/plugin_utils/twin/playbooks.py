@@ -43,6 +43,7 @@ ENVIRONMENT = {
 }
 # The lists then look a day old, so that a task which has added a source does not skip its own update.
 REFRESH_APT_LISTS = (
+    "command -v apt-get > /dev/null || exit 0; "
     "stamp=/var/lib/apt/twin-update; find $stamp -mmin -60 2> /dev/null | grep -q . || "
     "{ apt-get update -qq && touch $stamp && touch -d '25 hours ago' /var/lib/apt/lists; }"
 )

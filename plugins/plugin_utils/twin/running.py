@@ -23,7 +23,7 @@ BASE_UNITS = (
     "anacron", "atd", "rsyslog", "syslog", "*getty", "*getty@*", "user@*", "user-runtime-dir@*", "polkit",
     "packagekit", "unattended-upgrades", "apt-daily*", "networking", "ifup@*", "NetworkManager*", "cloud-*",
     "qemu-guest-agent", "acpid", "irqbalance", "haveged", "uuidd", "auditd", "chrony", "ntp", "ntpsec",
-    "firewalld", "emergency", "rescue",
+    "crond", "chronyd", "firewalld", "emergency", "rescue",
     "apache-htcacheclean",  # installing apache2 starts it, although the package leaves it disabled
 )  # fmt: skip
 

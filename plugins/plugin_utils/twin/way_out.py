@@ -27,6 +27,14 @@ def open_proxy(
     seal: Seal, lab: TwinLab, inventory: SiteInventory, on_blocked: Callable[[str], None]
 ) -> dict[socket.socket, Handler]:
     """Return the sockets of the proxy on the site's router, each with its handler."""
+    proxy = proxy_of(lab, inventory, seal.lab.state_dir, on_blocked)
+    return {seal.listen("0.0.0.0", port): proxy.handle for port in proxy.rules.ports}
+
+
+def proxy_of(
+    lab: TwinLab, inventory: SiteInventory, state_dir: Path, on_blocked: Callable[[str], None]
+) -> Proxy:
+    """Return the proxy with a twin's rules."""
     targets = [
         inventory.variables.get(name, {}).get(variable, name)
         for name in inventory.hosts
@@ -34,8 +42,7 @@ def open_proxy(
     ]
     original_names = {str(name).lower() for name in (*inventory.hosts, *targets)}
     rules = DownloadRules(_sources(lab), lab.site.twin.downloads, original_names, lab.site.networks)
-    proxy = Proxy(rules, seal.lab.state_dir / CACHE, _upstream_proxies(), on_blocked)
-    return {seal.listen("0.0.0.0", port): proxy.handle for port in rules.ports}
+    return Proxy(rules, state_dir / CACHE, _upstream_proxies(), on_blocked)
 
 
 def _sources(lab: TwinLab) -> list[AptSource]:
@@ -44,7 +51,7 @@ def _sources(lab: TwinLab) -> list[AptSource]:
     for name in own_sources.mirror_lists("\n".join(texts)):
         with contextlib.suppress(OSError):
             texts.append(Path("/", name).read_text(encoding="utf-8"))
-    images = [lab.cluster.image, *(node.image for node in lab.cluster.nodes)]
+    images = lab.cluster.images.values()
     return apt_sources([*(texts or [DEFAULT_SOURCES]), *(line for image in images for line in image.sources)])
 
 

@@ -2,6 +2,7 @@
 - name: Build the root file systems (cached by recipe)
   foundation.testbed.container_image:
     nodes: "{{ groups['provider_container'] | foundation.testbed.lab_nodes(hostvars) }}"
+    given: "{{ testbed_own_images.nodes | default({}) }}"
     state_dir: "{{ testbed_state_dir }}"
   register: lab_container_image
 

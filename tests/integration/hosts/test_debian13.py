@@ -23,20 +23,19 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.image impor
     recipe_hash,
 )
 from campaigning import Campaigns
-from support import ROOT, STATE_DIR, wait_until
+from support import ROOT, STATE_DIR
 
 sys.path.insert(0, str(ROOT / "tests" / "support"))
 import debian13
-from emulated_host import EmulatedHost, powered_on
+from emulated_host import BOOT_S, EmulatedHost, powered_on
 
-BOOT_S, STEP_S = 1800, 3600
+STEP_S = 3600
 pytestmark = [pytest.mark.lab, pytest.mark.timeout(4 * STEP_S)]
 
 INVENTORY = Path("tests/integration/inventory_debian13")
 PLAYBOOK = f"ansible-playbook -i {INVENTORY}"
 DESTROY = f"{PLAYBOOK} playbooks/destroy.yml"
 SCENARIO = f"{debian13.PROJECT}/tests/integration/scenarios/emulated.yml"
-TRACES = "import json, support; print(json.dumps(support.traces_on_machine()))"
 # Like `docker run --privileged`: a control group is the root of a private namespace, and there is no systemd.
 CONTAINER = (
     "systemd-run --quiet --pipe --collect --same-dir -E PATH -E HOME -E LANG"
@@ -71,25 +70,16 @@ def root(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 def booted(root: Path) -> Iterator[EmulatedHost]:
     """The host, once it has booted."""
     with powered_on(root, root.parent) as machine:
-        wait_until(lambda: machine.attempt("true").returncode == 0, "the host's ssh server", BOOT_S)
-        machine.run("systemctl is-system-running --wait", BOOT_S)
         yield machine
-
-
-def traces(host: EmulatedHost) -> set[str]:
-    """Return everything that a lab could leave on the host."""
-    by_kind = json.loads(host.run(f"PYTHONPATH=tests/integration python -c '{TRACES}'"))
-    by_kind["units"] = host.run("systemctl list-units --all --plain --no-legend 'foundation*'").splitlines()
-    return {f"{kind}: {line}" for kind, lines in by_kind.items() for line in lines}
 
 
 @pytest.fixture
 def host(booted: EmulatedHost) -> Iterator[EmulatedHost]:
     """The host; after the test, `destroy` must leave nothing of the lab."""
-    before = traces(booted)
+    before = booted.traces()
     yield booted
     booted.run(DESTROY, STEP_S)
-    assert traces(booted) - before == set()
+    assert booted.traces() - before == set()
 
 
 def test_apt_works_in_an_image_whose_host_names_its_mirrors_in_a_file(root: Path) -> None:

@@ -17,6 +17,7 @@ NAME = "servers"
 WEB, DATABASE = "10.77.141.11", "10.77.141.12"
 SHARED = ("vm.swappiness", "net.core.rmem_max", "net.core.netdev_max_backlog")
 OWN = ("kernel.shmmni", "net.core.somaxconn")
+TUNED = Path("/sys/kernel/mm/transparent_hugepage/khugepaged/pages_to_scan")
 TWIN = {
     "plugin": "foundation.testbed.cluster",
     "testbed_id": NAME,
@@ -41,6 +42,8 @@ PLAYBOOK = """
           - ansible_facts.swaptotal_mb == 0 and ansible_facts.processor_vcpus == 1
           - ansible_facts.lsb.codename == ansible_facts.distribution_release
           - ansible_facts.ens5.ipv4.address == ansible_facts.default_ipv4.address == ansible_host
+    - assert: {that: ansible_facts.processor_nproc == 1}
+    - {command: "true", become_method: su}
     - user: {name: app}
     - {command: gpg --version, become_user: app}
     - cron: {name: boot, special_time: reboot, job: touch /run/cron-has-run}
@@ -77,6 +80,7 @@ PLAYBOOK = """
     - {copy: {dest: "{{ item }}/.ssh/authorized_keys", content: ""}, loop: [/root, /home/deploy]}
     - reboot:
     - wait_for: {path: /run/cron-has-run, timeout: 60}
+    - shell: echo 4097 > {{ tuned_file }}
 """
 SCENARIO = {
     "name": "cut",
@@ -99,7 +103,7 @@ class Site:
 
 
 def machine_values():
-    paths = {name: Path("/proc/sys", *name.split(".")) for name in (*SHARED, *OWN)}
+    paths = {name: Path("/proc/sys", *name.split(".")) for name in (*SHARED, *OWN)} | {"tuned": TUNED}
     return {name: int(path.read_text()) for name, path in paths.items() if path.exists()}
 
 
@@ -117,7 +121,7 @@ def site(tmp_path_factory):
         "web": {"ansible_host": WEB, "outgoing": "accept"},
         "db": {"ansible_host": DATABASE, "outgoing": "drop"},
     }
-    variables = {"ansible_user": "deploy", "settings": settings}
+    variables = {"ansible_user": "deploy", "settings": settings, "tuned_file": str(TUNED)}
     system = {"title": NAME, "units": ["pages"], "load": f"curl -fsS -m 2 http://{WEB}/"}
     write(folder / "hosts", yaml.safe_dump({"all": {"hosts": hosts, "vars": variables}}))
     write(folder / "site.yml", PLAYBOOK)
@@ -132,6 +136,7 @@ def test_a_server_has_the_usual_groups_locale_and_modules(site):
     assert {"adm", "sudo"} <= set(site.on_web("id -Gn deploy"))
     assert site.on_web("su - deploy -c 'locale charmap'") == ["UTF-8"]
     assert site.on_web("ls /sys/module")
+    assert site.on_web("nproc; getconf _NPROCESSORS_ONLN") == ["1", "1"]
 
 
 def test_this_machines_settings_are_untouched_and_the_nodes_own_hold_after_a_reboot(site):
@@ -142,7 +147,8 @@ def test_this_machines_settings_are_untouched_and_the_nodes_own_hold_after_a_reb
 
 
 def test_a_partition_is_proved_behind_firewalls_and_the_settings_without_effect_are_listed(site):
-    note = f"3 kernel settings would need `provider: vm` to take effect: {', '.join(sorted(SHARED))} on"
+    names = ", ".join([*sorted(SHARED), str(TUNED)])
+    note = f"4 kernel settings would need `provider: vm` to take effect: {names} on"
     assert note in site.output
     output = call(site.folder, "run", "-i", NAME, "cut.yml")
     assert note in output
@@ -154,9 +160,9 @@ def test_a_partition_is_proved_behind_firewalls_and_the_settings_without_effect_
 
 
 def test_facts_follow_new_limits_and_a_task_that_needs_a_kernel_is_named(site):
-    larger = {**TWIN, "resource_limits": {"memory": "640MiB", "cpus": 1}}
+    larger = {**TWIN, "resource_limits": {"memory": "640MiB", "cpus": 2}}
     tasks = [
-        {"assert": {"that": "ansible_facts.memtotal_mb == 640"}},
+        {"assert": {"that": "ansible_facts.memtotal_mb == 640 and ansible_facts.processor_nproc == 2"}},
         {"name": "Load a module", "command": "modprobe no_such_module", "become": True},
     ]
     write(site.folder / f"inventories/{NAME}/cluster.yml", yaml.safe_dump(larger))

@@ -86,7 +86,7 @@ def test_the_processes_of_the_machines_true_root_group_stay(unified):
 
 def test_a_node_that_cannot_join_its_group_is_named(held, monkeypatch):
     """Regression: the error was not a LabError, so what the call had created stayed."""
-    monkeypatch.setattr(held, "boot_command", lambda: ["true"])
+    monkeypatch.setattr(held, "boot_command", lambda _limits: ["true"])
     monkeypatch.setattr(held.group, "join", lambda: Path("/nonexistent").stat())
     held.paths.home.mkdir(parents=True)
     with pytest.raises(LabError, match="n1"):

@@ -9,6 +9,7 @@ from dataclasses import replace
 
 import numpy as np
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.faults._press_oom import misled_policy
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.criteria import evaluate
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.evidence import RunEvidence
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.measures import Evidence
@@ -360,6 +361,30 @@ def test_a_unit_that_stays_down_is_always_shown_and_fails_only_under_a_promise(p
     look = {"event": "before_heal", "fault": "hit", "node": "app-1", "t_s": 19.9, "down": [], "starting": []}
     evidence = RunEvidence(plan, RunRecords(plan, ledger=[look | {state: plan.logs.units}]))
     evidence.faults = applied(plan)
+    assert [judgement.verdict for judgement in restarts.judge(evidence)] == verdicts
+
+
+@pytest.mark.parametrize(
+    ("promise", "properties", "is_down", "verdicts"),
+    [
+        (True, {"Restart": "on-abort", "OOMPolicy": "stop"}, False, ["unknown"]),
+        (False, {"Restart": "on-abort", "OOMPolicy": "stop"}, False, ["pass"]),
+        (True, {"Restart": "on-abort", "OOMPolicy": "stop"}, True, ["fail"]),
+        (True, {"Restart": "on-abort", "OOMPolicy": "continue"}, False, []),
+        (True, {"Restart": "on-failure", "OOMPolicy": "stop"}, False, []),
+    ],
+)
+def test_a_restart_that_needs_systemd_to_miss_the_oom_kill_does_not_pass(
+    promise, properties, is_down, verdicts
+):
+    kill = {"id": "hit", "type": "pressure", "resource": "oom", "nodes": ["app-1"], "at": "4s", "for": "16s"}
+    plan = plan_for(application(restarts=promise), duration="30s", conditions=[kill])
+    (unit,) = plan.logs.units
+    look = {"event": "before_heal", "fault": "hit", "node": "app-1", "t_s": 19.9, "starting": []}
+    evidence = RunEvidence(plan, RunRecords(plan, ledger=[look | {"down": [unit] if is_down else []}]))
+    evidence.faults = applied(plan)
+    if policy := misled_policy(properties):
+        evidence.faults[0].evidence.nodes["app-1"].figures["misled_policy"] = {unit: policy}
     assert [judgement.verdict for judgement in restarts.judge(evidence)] == verdicts
 
 

@@ -8,7 +8,9 @@ import os
 from pathlib import Path
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.lab import apt_sources
+from ansible_collections.foundation.testbed.plugins.module_utils.lab import apt_entries, apt_sources
+from hypothesis import given
+from hypothesis import strategies as st
 
 CLOUD = """Types: deb deb-src
 URIs: mirror+file:///etc/apt/mirrors/debian.list
@@ -36,8 +38,70 @@ def host(tmp_path: Path) -> Path:
 
 def test_debians_sources_are_rewritten_for_the_images_release(host: Path, tmp_path: Path) -> None:
     (written,) = apt_sources.write_sources("bookworm", tmp_path, host)
-    assert "Suites: bookworm bookworm-updates\n" in Path(written).read_text()
-    assert "debian-archive-keyring.gpg\n" in Path(written).read_text()
+    start = "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] mirror+file:///etc/apt/mirrors"
+    assert Path(written).read_text().splitlines() == [
+        f"{start}/debian.list bookworm main",
+        f"{start}/debian.list bookworm-updates main",
+    ]
+
+
+def sources_for_bookworm(host: Path, files: dict[str, str]) -> list[str]:
+    (host / "etc/apt/sources.list.d/debian.sources").unlink()
+    for name, text in files.items():
+        (host / name).parent.mkdir(parents=True, exist_ok=True)
+        (host / name).write_text(text)
+    return apt_sources.for_suite("bookworm", host)["sources.list"].splitlines()
+
+
+@pytest.mark.parametrize(
+    "vendor",
+    [
+        "deb https://vendor.example.org/debian/ jessie main",
+        "deb https://vendor.example.org/debian trixie main",
+        "deb [arch=amd64] https://vendor.example.org/debian stable main",
+        "deb https://vendor.example.org/debian trixie-backports stable",
+        "deb cdrom:[Debian GNU/Linux 13]/ trixie main",
+    ],
+)
+def test_a_vendors_archive_stays_out_of_the_image_wherever_it_is_listed(host: Path, vendor: str) -> None:
+    files = {
+        "etc/apt/sources.list": f"deb http://mirror.example.org/debian trixie main\n{vendor}\n",
+        "etc/apt/sources.list.d/a.list": vendor,
+    }
+    assert sources_for_bookworm(host, files) == ["deb http://mirror.example.org/debian bookworm main"]
+
+
+def test_apts_own_lists_tell_debians_archive_from_one_that_only_looks_like_it(host: Path) -> None:
+    files = {
+        "etc/apt/sources.list": "deb https://vendor.example.org/debian trixie main",
+        "etc/apt/sources.list.d/ours.list": "deb http://me:word@mirror.example.org/os_1/ trixie main",
+        "var/lib/apt/lists/vendor.example.org_debian_dists_trixie_InRelease": "Origin: Vendor\n",
+        "var/lib/apt/lists/mirror.example.org_os%5f1_dists_trixie_InRelease": "Origin: Debian\n",
+    }
+    assert sources_for_bookworm(host, files) == ["deb http://me:word@mirror.example.org/os_1/ bookworm main"]
+
+
+@given(st.sampled_from(["trixie", *apt_entries.ALIASES]), st.sampled_from(["\n", "\r\n"]), st.booleans())
+def test_the_images_release_replaces_any_name_of_the_hosts_in_both_formats(suite, end, is_stanza) -> None:
+    uri = "http://mirror.example.org/debian"
+    lines = [
+        f"deb {uri} {suite} main # ours",
+        f"deb-src {uri} {suite} main",
+        f"deb {uri} {suite}-security main",
+    ]
+    if is_stanza:
+        lines = ["Types: deb deb-src", f"uris: {uri}", "# note", f"Suites: {suite}", f" {suite}-security"]
+        lines += ["Components: main", "", "Enabled: no", "Types: deb", f"URIs: {uri}", "Components: main"]
+        lines += [f"Suites: {suite}-updates"]
+    files = {"a.sources" if is_stanza else "a.list": end.join(lines)}
+    assert apt_entries.of_debian(files, "trixie", "bookworm", lambda _uri, _suite: None) == {
+        "sources.list": f"deb {uri} bookworm main\ndeb {uri} bookworm-security main\n"
+    }
+
+
+@given(st.sampled_from(["a.list", "a.sources"]), st.text("deb []=:#\n URIsTypSuit"))
+def test_any_text_gives_entries_or_none(name: str, text: str) -> None:
+    assert all(entry.uri and entry.suite for entry in apt_entries.entries_in(name, text))
 
 
 def test_the_sources_of_another_distribution_are_not_used(host: Path) -> None:

@@ -10,7 +10,10 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.site_server import machine_network_keys
 from ansible_collections.foundation.testbed.plugins.module_utils.linux import sysctl_stand_in
 from ansible_collections.foundation.testbed.plugins.module_utils.linux.kernel_settings import (
+    APPARMOR_SWITCH,
+    CHANGES,
     MACHINE_KEYS,
+    ONLINE_PROCESSORS,
     Kernel,
     is_own,
     key_of,
@@ -154,6 +157,14 @@ def test_what_a_boot_skips_is_listed(node):
         "etc/tmpfiles.d/a.conf", "w /sys/kernel/mm/x - - - - never\nw /proc/sys/net/x - - - - 1\nd /x\n"
     )
     assert node.kernel.without_effect() == ["module ip_vs", "swap /swapfile", "/sys/kernel/mm/x"]
+
+
+def test_a_write_to_the_kernels_files_is_listed_unless_the_stand_ins_have_made_it(node):
+    huge_pages = "sys/kernel/mm/transparent_hugepage/enabled"
+    for name in (huge_pages, ONLINE_PROCESSORS, APPARMOR_SWITCH):
+        (node.kernel.root / CHANGES / name).parent.mkdir(parents=True)
+        (node.kernel.root / CHANGES / name).touch()
+    assert node.kernel.without_effect() == [f"/{huge_pages}"]
 
 
 def test_a_host_without_stand_ins_lists_nothing(node):

@@ -78,7 +78,7 @@ def test_the_inventory_has_the_first_address_but_ssh_takes_the_labs(lab_of, tmp_
     ("keys", "error"),
     [
         ({"platforms": []}, "platforms: given"),
-        ({"platforms": [WEB | {"privileged": True}]}, "platforms[0].privileged: unknown key"),
+        ({"platforms": [WEB | {"box": "debian"}]}, "platforms[0].box: unknown key"),
         (
             {"platforms": [WEB, WEB | {"name": "b"}]},
             "platforms[1].addresses.eth1: given 10.122.8.11, as for pl",
@@ -138,3 +138,15 @@ def test_an_option_is_found_in_each_of_its_forms(pairs):
         [value for form, value in pairs if form != "-e"],
         [form + value for form, value in pairs if form == "-e"],
     )
+
+
+def test_a_platform_for_docker_gives_its_image_and_a_warning_about_the_rest(lab_of, tmp_path, capsys):
+    docker = {"image": "ubuntu:24.04", "privileged": True, "volumes": ["/sys/fs/cgroup:/sys/fs/cgroup"]}
+    archive = {"name": "db1", "image": "root.tar"}
+    lab = lab_of(platforms=[WEB | docker, archive], files=["root.tar"])
+    lab.create()
+    images = [node["image"] for node in clusters(tmp_path)[0]["nodes"]]
+    assert images == [{"from": "ubuntu:24.04"}, {"from": str(tmp_path / "molecule/default/root.tar")}]
+    assert "platforms[0]: this driver ignores Docker's privileged and volumes" in capsys.readouterr().out
+    (tmp_path / "molecule/default/root.tar").unlink()
+    assert lab.destroy() == 0

@@ -8,7 +8,9 @@ from collections.abc import Iterator
 
 from ....module_utils.services import short_name
 from ....module_utils.words import listed
+from ...inputs.printable import printable
 from ...records.judgement import NOT_RESTARTED, Judgement, note, undecided
+from ...records.results import JudgedFault
 from ..before_heal import Look, looks_of
 from ..evidence import RunEvidence
 
@@ -20,7 +22,9 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
         planned = plan.fault(fault.id)
         if fault.proved and planned.kind.crashes(planned.params):
             for look in looks_of(fault, plan, evidence.faults, evidence.records.ledger):
-                yield from _of_node(look, plan.restarts.get(look.node, []), fault.id)
+                promised = plan.restarts.get(look.node, [])
+                yield from _of_node(look, promised, fault.id)
+                yield from _unproved_restart(look, promised, fault)
 
 
 def _of_node(look: Look, promised: list[str], fault: str) -> Iterator[Judgement]:
@@ -42,3 +46,17 @@ def _of_node(look: Look, promised: list[str], fault: str) -> Iterator[Judgement]
         yield note(f"{words(others)} stayed down after the crash of fault {fault}, until the heal.")
     if slow := [unit for unit in look.starting if unit in promised]:
         yield undecided(f"{words(slow)} was still about to restart when fault {fault} ended; make it longer.")
+
+
+def _unproved_restart(look: Look, promised: list[str], fault: JudgedFault) -> Iterator[Judgement]:
+    """Yield a restart that may be due to systemd taking an OOM kill for a plain signal, as on cgroup v1."""
+    evidence = fault.evidence.nodes.get(look.node)
+    misled = evidence.figures.get("misled_policy") if evidence else None
+    for unit, policy in misled.items() if isinstance(misled, dict) else ():
+        if unit not in look.down:
+            sentence = (
+                f"On {look.node}, systemd cannot see an OOM kill as one. Restart={printable(policy, 20)} "
+                f"has restarted {short_name(printable(unit, 255))} after fault {fault.id}, "
+                "but does not cover an OOM kill on a server with cgroup v2."
+            )
+            yield undecided(sentence) if unit in promised else note(sentence)

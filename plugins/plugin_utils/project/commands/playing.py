@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any, NoReturn
 
 from ...inputs.exit_status import ExitStatus
+from ...inputs.ownership import HANDS_OVER
 from ...inputs.printable import Terminal
 from ..location import RUNS, anchored, runs_with, working_folder
 from ..node_access import environment, require_root
@@ -63,7 +64,7 @@ def play(
         *(f"foundation.testbed.{name}" for name in playbooks),
     ]
     quiet = {} if verbose else {"ANSIBLE_STDOUT_CALLBACK": "foundation.testbed.quiet"}
-    os.execvpe(command[0], command, environment(inventory) | quiet)
+    os.execvpe(command[0], command, environment(inventory) | quiet | {HANDS_OVER: "1"})
 
 
 def as_text(given: str) -> dict[str, str]:

@@ -71,8 +71,17 @@ def needs_of(cluster_file: Path) -> Needs:
         provider=provider,
         has_local_lab=provider == "container" or has_local_vms,
         is_twin=bool(cluster.get("twin")),
-        has_images=any(system.get("container") or system.get("compose") for system in systems),
+        has_images=_has_own_images(cluster)
+        or any(system.get("container") or system.get("compose") for system in systems),
         has_compose_file=any(map(_has_compose_file, systems)),
+    )
+
+
+def _has_own_images(cluster: dict[str, Any]) -> bool:
+    nodes = cluster["nodes"] if isinstance(cluster.get("nodes"), list) else []
+    images = [_mapping(part).get("image") for part in (cluster, *nodes)]
+    return any(
+        _mapping(image).get("from") for image in (*images, *_mapping(cluster.get("group_images")).values())
     )
 
 

@@ -1,0 +1,187 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Fetch the images that `image.from` names, and build the layers that make hosts of them."""
+
+from __future__ import annotations
+
+import contextlib
+import tempfile
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from ....module_utils.lab.command import LabError
+from ....module_utils.lab.image import BASE_PACKAGES, ImageStore, Recipe, layer_recipe, recipe
+from ....module_utils.lab.image_layer import Layer
+from ....module_utils.mistake import Mistake
+from ....module_utils.words import listed
+from ...cluster.twin_hosts import TwinLab
+from ...images.origin import INDEXES, find_host_image
+from ...images.store import Store
+from ...inputs.printable import printable
+from ...inputs.validation import InputError, Source
+from ...manual import HOST_IMAGES
+from ..downloads import AptSource
+from ..inventory import SiteInventory
+from ..way_out import proxy_of
+from . import completing, content
+from .closed_network import CONFINED, closed_network
+
+FOR_APT = ("packages", "debs", "sources")
+SERVER_BASE = (*BASE_PACKAGES, "passwd", "sed", "util-linux")
+"""What the base of a Debian node has, and what a small image may have lost."""
+PLATFORM = "linux"
+
+ImageKeys = Mapping[str, Any]
+"""The key `image` of a host, with those of its groups and of the cluster."""
+
+
+@dataclass(frozen=True)
+class _Stack:
+    """The root of a user's image, and the recipes on it. Without apt, there is no `base`."""
+
+    root: Path
+    base: Recipe | None
+    top: Recipe
+
+
+class HostImages:
+    """The images of one twin's hosts.
+
+    An image stays in the store as it was fetched. With apt, it gets a base with systemd, sshd and Python,
+    and a layer with a server's tools and the user's packages. Without apt, it gets only a layer of settings.
+    The layers are cached like those of any node. Every method raises InputError, LabError or OSError.
+    """
+
+    def __init__(
+        self,
+        lab: TwinLab,
+        store: Store,
+        state_dir: Path,
+        show: Callable[[str], None],
+        warn: Callable[[str], None],
+    ):
+        self.has_built = False
+        self._lab = lab
+        self._store = store
+        self._state_dir = state_dir
+        self._layers = ImageStore(state_dir, Path(tempfile.gettempdir()))
+        self._show = show
+        self._warn = warn
+        self._roots: dict[str, Path] = {}
+
+    def find(self, image: ImageKeys, packages: Sequence[str]) -> list[Path]:
+        """Return the folders that a host would get, topmost first; none if the image is not in the store."""
+        with self._as_input_error(image["from"]):
+            fetched = self._store.cached(find_host_image(image["from"]), PLATFORM)
+        root = self._store.unpacked / fetched.id if fetched else None
+        return self._folders(_stack(root, image, packages)) if root and root.exists() else []
+
+    def ensure(self, image: ImageKeys, packages: Sequence[str], inventory: SiteInventory) -> list[Path]:
+        """Return the folders of a host, topmost first, once they exist."""
+        name = image["from"]
+        if name not in self._roots:
+            self._roots[name] = self._fetch(name)
+            if closed := self._closed_hosts(self._roots[name], inventory):
+                self._warn(f"The repositories of {name} are closed. {self._how_to_open(closed)}")
+        stack = _stack(self._roots[name], image, packages)
+        if stack.base is None:
+            self._require_usable(name, stack.root, image)
+            self._build(stack.top, [stack.root], [*CONFINED, "--private-network"], completing.take_as_it_is)
+        elif self._layers.missing(stack.base) or self._layers.missing(stack.top):
+            self._show(f"image     {name} gets what a server needs; this takes a few minutes, once")
+            with self._network(name, stack.root, inventory) as options:
+                self._complete(name, stack.root, stack.base, options)
+                below = [self._layers.path(stack.base), stack.root]
+                self._build(
+                    stack.top,
+                    below,
+                    options,
+                    lambda layer, top: completing.add_with_apt(layer, top, packages),
+                )
+        return self._folders(stack)
+
+    def _folders(self, stack: _Stack) -> list[Path]:
+        return [*(self._layers.path(wanted) for wanted in (stack.top, stack.base) if wanted), stack.root]
+
+    def _fetch(self, name: str) -> Path:
+        with self._as_input_error(name):
+            fetched = self._store.fetch(find_host_image(name), PLATFORM)
+            self._store.unpack(fetched)
+        return self._store.unpacked / fetched.id
+
+    def _require_usable(self, name: str, root: Path, image: ImageKeys) -> None:
+        if missing := content.missing_parts(root):
+            advice = f"see {HOST_IMAGES}"
+            if any((root / index).is_file() for index in INDEXES):
+                advice = "for a saved image, write docker-archive:FILE or oci-archive:FILE"
+            raise self._refused(name, f"it has no apt, and lacks {listed(missing)}; {advice}")
+        if keys := [f"image.{key}" for key in FOR_APT if image.get(key)]:
+            raise self._refused(name, f"it has no apt for {listed(keys)}; install them in the image")
+
+    def _complete(self, name: str, root: Path, base: Recipe, options: Sequence[str]) -> None:
+        def build(layer: Layer, wanted: Recipe) -> None:
+            completing.complete_with_apt(layer, wanted["packages"])
+            with layer.mounted() as completed:
+                if missing := content.missing_parts(completed):
+                    raise LabError(f"its open repositories have no {listed(missing)}")
+
+        self._build(base, [root], options, build)
+
+    def _build(
+        self,
+        wanted: Recipe,
+        below: Sequence[Path],
+        options: Sequence[str],
+        build: Callable[[Layer, Recipe], None],
+    ) -> None:
+        if self._layers.ensure(wanted, lambda target: build(Layer(target, below, options), wanted)):
+            self.has_built = True
+
+    @contextlib.contextmanager
+    def _network(self, name: str, root: Path, inventory: SiteInventory) -> Iterator[list[str]]:
+        """Yield the options for a build with the twin's downloads; its failure names what was closed."""
+        closed = self._closed_hosts(root, inventory)
+        proxy = proxy_of(self._lab, inventory, self._state_dir, closed.append)
+        sources = [*content.repositories(root), *proxy.rules.sources]
+        listed_hosts = [rule.partition(":")[0] for rule in proxy.rules.allowed if "*" not in rule]
+        try:
+            with closed_network(proxy, [*(source.host for source in sources), *listed_hosts]) as options:
+                yield options
+        except LabError as error:
+            reason = printable(getattr(error, "output", error), 1000)
+            advice = f" {self._how_to_open(closed)}" if closed else ""
+            raise self._refused(name, f"{reason}.{advice}") from None
+
+    def _closed_hosts(self, root: Path, inventory: SiteInventory) -> list[str]:
+        rules = proxy_of(self._lab, inventory, self._state_dir, lambda _host: None).rules
+        return [_rule_for(source) for source in content.repositories(root) if not rules.opens(source)]
+
+    def _how_to_open(self, hosts: Sequence[str]) -> str:
+        names = printable(", ".join(dict.fromkeys(hosts)), 1000)
+        return f"To open them, add to twin.downloads in {self._lab.file}: {names}"
+
+    @contextlib.contextmanager
+    def _as_input_error(self, name: str) -> Iterator[None]:
+        try:
+            yield
+        except (OSError, ValueError) as error:
+            raise self._refused(name, printable(error, 600)) from None
+
+    def _refused(self, name: str, reason: str) -> InputError:
+        return Source(self._lab.file).refused(Mistake("image.from", f"{name} cannot be a host: {reason}"))
+
+
+def _stack(root: Path, image: ImageKeys, packages: Sequence[str]) -> _Stack:
+    """Return the recipes on a root, whose folder is named after its checksum."""
+    if not content.has_apt(root):
+        files = {"files": image.get("files", {})}
+        return _Stack(root, None, layer_recipe(recipe([], root.name, ""), [], files, is_server=True))
+    base = recipe(SERVER_BASE, root.name, "")
+    return _Stack(root, base, layer_recipe(base, packages, image, is_server=True))
+
+
+def _rule_for(source: AptSource) -> str:
+    """Return the entry of `twin.downloads` that opens an archive."""
+    return source.host if source.port in (80, 443) else f"{source.host}:{source.port}"

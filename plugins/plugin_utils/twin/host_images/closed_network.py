@@ -1,0 +1,51 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A network in which an image's programs reach only a twin's proxy, while the image is completed."""
+
+from __future__ import annotations
+
+import contextlib
+import ctypes
+import os
+import socket
+import tempfile
+from collections.abc import Iterable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import BinaryIO
+
+from ....module_utils.lab.command import run
+from ....module_utils.lab.site_network import router_commands
+from ....module_utils.lab.site_node import OUTSIDE_ADDRESS
+from ..proxy import Proxy
+from ..seal import CLONE_NEWNET
+from ..serving import serving
+
+# No package needs these to install itself, and each is a way out of a container.
+DROPPED_CAPABILITIES = "CAP_SYS_ADMIN,CAP_NET_ADMIN,CAP_MKNOD,CAP_DAC_READ_SEARCH,CAP_SYS_BOOT"
+CONFINED = (f"--drop-capability={DROPPED_CAPABILITIES}", "--resolv-conf=off", "--timezone=off")
+
+
+@contextlib.contextmanager
+def closed_network(proxy: Proxy, names: Iterable[str]) -> Iterator[list[str]]:
+    """Yield the options of systemd-nspawn for a network in which `names` lead to the proxy.
+
+    The network ends with this process. Raises LabError or OSError.
+    """
+    with ThreadPoolExecutor(1) as thread:  # only that thread changes its namespace
+        namespace, servers = thread.submit(_create, proxy.rules.ports).result()
+    with namespace, serving(dict.fromkeys(servers, proxy.handle)), tempfile.TemporaryDirectory() as folder:
+        hosts = Path(folder, "hosts")
+        lines = ["127.0.0.1 localhost", *(f"{OUTSIDE_ADDRESS} {name}" for name in dict.fromkeys(names))]
+        hosts.write_text("".join(f"{line}\n" for line in lines), encoding="utf-8")
+        hosts.chmod(0o644)
+        path = f"/proc/{os.getpid()}/fd/{namespace.fileno()}"
+        yield [*CONFINED, f"--network-namespace-path={path}", f"--bind-ro={hosts}:/etc/hosts"]
+
+
+def _create(ports: Sequence[int]) -> tuple[BinaryIO, list[socket.socket]]:
+    if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET):
+        raise OSError(ctypes.get_errno(), "a network namespace cannot be created")
+    run(["ip", "-batch", "-"], stdin="".join(f"{command}\n" for command in router_commands([])))
+    servers = [socket.create_server(("0.0.0.0", port)) for port in ports]
+    return Path("/proc/thread-self/ns/net").open("rb"), servers
