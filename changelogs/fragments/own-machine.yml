@@ -1,0 +1,16 @@
+---
+major_changes:
+  - "``image.from`` makes the hosts of a twin from an OCI image or a root archive; ``group_images`` does so for a group. Ubuntu and Rocky Linux are untested."
+minor_changes:
+  - A Molecule platform's ``image`` is the host's image. Its other keys for Docker get a warning instead of an error.
+  - In a twin, writes below ``/sys/kernel/mm``, ``/sys/module`` and ``/sys/devices/system`` succeed without effect, and are listed.
+  - A twin's hosts run on as many processors as their limit needs, and get none of the controller's AppArmor profiles.
+  - What a command writes as root into a user's project belongs to that user.
+bugfixes:
+  - Containers no longer swap on a controller with swap, where a service that outgrew its node was slowed down instead of killed.
+  - On cgroup v2, an OOM kill also hits a unit that is idle or whose memory is mostly cache, and its main process first.
+  - On cgroup v1, a restart after an OOM kill no longer passes ``restarts`` if the unit's policy covers only signals, as ``on-abort`` does.
+  - A twin's hosts no longer inherit ``ip_forward`` and other settings of IPv4, so a gateway that does not persist them fails after a reboot.
+  - Images no longer get a vendor's package source from the controller, nor the wrong release if its sources name ``stable``.
+  - In a twin, the services of ``image.packages`` start at boot, and ``become_method=su`` works.
+  - A link in a node's files can no longer lead a write of the testbed to the controller's files.
