@@ -3,7 +3,7 @@ major_changes:
   - "``image.from`` makes the hosts of a twin from an OCI image or a root archive; ``group_images`` does so for a group. Ubuntu and Rocky Linux are untested."
 minor_changes:
   - A Molecule platform's ``image`` is the host's image. Its other keys for Docker get a warning instead of an error.
-  - In a twin, writes below ``/sys/kernel/mm``, ``/sys/module`` and ``/sys/devices/system`` succeed without effect, and are listed.
+  - In a twin, writes to ``/sys`` for huge pages and other usual tuning succeed without effect, and are listed.
   - A twin's hosts run on as many processors as their limit needs, and get none of the controller's AppArmor profiles.
   - What a command writes as root into a user's project belongs to that user.
 bugfixes:

@@ -58,7 +58,7 @@ def small_debian():
     """Return an archive like that of `docker save debian:12`, with a vendor's repository that is closed."""
 
     def build(folder):
-        _bootstrap(folder / "root.tar", "", HABITS)
+        _bootstrap(folder / "root.tar", "apt", HABITS)
         write_image(folder / "image.tar", [(folder / "root.tar").read_bytes()])
         (folder / "root.tar").unlink()
 

@@ -21,12 +21,13 @@ STAND_INS = "usr/lib/foundation-testbed-twin"
 MACHINE_KEYS = f"{STAND_INS}/network-keys.json"
 """The network keys that can be set on the machine, with their values. A container sees only some of them."""
 STATE = "run/foundation-testbed-twin"
-KERNEL_FOLDERS = ("sys/devices/system", "sys/kernel/mm", "sys/module")
-"""The folders of /sys that roles tune. An overlay takes what a container writes there."""
-CHANGES = f"{STATE}/changes"
-"""The folder with the upper layers of these overlays, each at the path of its folder."""
-ONLINE_PROCESSORS = "sys/devices/system/cpu/online"
-APPARMOR_SWITCH = "sys/module/apparmor/parameters/enabled"
+TUNED_FOLDERS = (
+    "sys/kernel/mm", "sys/devices/system/cpu/cpufreq", "sys/devices/system/node/node*/hugepages",
+    "sys/module/nf_conntrack/parameters",
+)  # fmt: skip
+"""The folders of /sys that roles write to. A container gets copies of them."""
+COPIES = f"{STATE}/copies"
+"""The folder with these copies, each at the path of its original. An unchanged file has the time 0."""
 
 # The keys of the IPC and UTS namespaces, which systemd-nspawn mounts read-only with all the rest.
 OWN_KEYS = (
@@ -177,11 +178,10 @@ class Kernel:
         return list(dict.fromkeys([*keys, *self._written_in_vain(), *self._skipped_at_boot()]))
 
     def _written_in_vain(self) -> Iterator[str]:
-        """Yield the files of /sys that were written since the boot, except by the stand-ins themselves."""
-        for path in sorted((self.root / CHANGES).rglob("*")):
-            name = str(path.relative_to(self.root / CHANGES))
-            if path.is_file() and name not in (ONLINE_PROCESSORS, APPARMOR_SWITCH):
-                yield f"/{name}"
+        """Yield the files of /sys that were written since the boot."""
+        for path in sorted((self.root / COPIES).rglob("*")):
+            if path.is_file() and path.stat().st_mtime:
+                yield f"/{path.relative_to(self.root / COPIES)}"
 
     def _skipped_at_boot(self) -> Iterator[str]:
         """Yield the profiles, modules, swap areas and kernel files that systemd skips in a container."""

@@ -16,19 +16,14 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from . import own_limits, own_proc
-from .kernel_settings import (
-    APPARMOR_SWITCH,
-    CHANGES,
-    KERNEL_FOLDERS,
-    LEAKING_KEYS,
-    ONLINE_PROCESSORS,
-    OWN_KEYS,
-    STATE,
-    Kernel,
-)
+from .kernel_settings import COPIES, LEAKING_KEYS, OWN_KEYS, STATE, TUNED_FOLDERS, Kernel
 
 FOLDER = Path("/", STATE)
 REFRESH_S = 1.0
+ONLINE_PROCESSORS = Path("/sys/devices/system/cpu/online")
+"""The C library counts the processors in this file."""
+APPARMOR_SWITCH = Path("/sys/module/apparmor/parameters/enabled")
+"""If this file says Y, systemd tries to load profiles, which a container cannot."""
 # Flags of mount(2).
 READ_ONLY = 1
 REMOUNT = 32
@@ -52,34 +47,33 @@ def mount_all() -> None:
         _bind(Path("/proc/sys", key), Path("/proc/sys", key), 0)
     for key in LEAKING_KEYS:
         _bind(Path("/proc/sys", key), Path("/proc/sys", key), READ_ONLY)
-    for name in KERNEL_FOLDERS:
-        _cover(name)
-    # Otherwise, systemd would try to load profiles exactly on those machines that have AppArmor.
-    _replace_kernel_file(APPARMOR_SWITCH, "N")
-    _show_processors()
+    _overwrite("online", _online())
+    _bind(FOLDER / "online", ONLINE_PROCESSORS, READ_ONLY)
+    _overwrite("apparmor", "N\n")
+    _bind(FOLDER / "apparmor", APPARMOR_SWITCH, READ_ONLY)
+    for pattern in TUNED_FOLDERS:
+        for folder in Path("/").glob(pattern):
+            copy = Path(f"/{COPIES}{folder}")
+            copy_kernel_folder(folder, copy)
+            _bind(copy, folder, 0)
 
 
-def _cover(name: str) -> None:
-    """Let writes to a folder of /sys go to an overlay; without one, they fail."""
-    upper = Path("/", CHANGES, name)
-    work = FOLDER / "work" / name
-    for folder in (upper, work):
-        folder.mkdir(parents=True, exist_ok=True)
-    with contextlib.suppress(OSError):
-        layers = f"lowerdir=/{name},upperdir={upper},workdir={work}"
-        _mount(Path("overlay"), Path("/", name), 0, b"overlay", layers.encode())
+def copy_kernel_folder(original: Path, copy: Path) -> None:
+    """Copy a folder of /sys with its present values; the kernel allows no overlay on it."""
+    copy.mkdir(parents=True, exist_ok=True)
+    for entry in os.scandir(original):
+        target = copy / entry.name
+        if entry.is_dir(follow_symlinks=False):
+            copy_kernel_folder(Path(entry.path), target)
+        elif entry.is_file(follow_symlinks=False):
+            target.touch(entry.stat().st_mode & 0o777)
+            with contextlib.suppress(OSError):  # some can only be written
+                target.write_bytes(Path(entry.path).read_bytes())
+            os.utime(target, (0, 0))
 
 
-def _show_processors() -> None:
-    """List only the processors that this container runs on; the C library counts them there."""
-    _replace_kernel_file(ONLINE_PROCESSORS, ",".join(map(str, sorted(os.sched_getaffinity(1)))))
-
-
-def _replace_kernel_file(name: str, value: str) -> None:
-    path = Path("/", name)
-    with contextlib.suppress(OSError):
-        if path.exists():
-            path.write_text(f"{value}\n", encoding="ascii")
+def _online() -> str:
+    return ",".join(map(str, sorted(os.sched_getaffinity(1)))) + "\n"
 
 
 def keep_fresh() -> None:
@@ -89,7 +83,7 @@ def keep_fresh() -> None:
         _overwrite("meminfo", _meminfo())
         if (cpus := own_limits.cpu_limit()) != shown_cpus:
             _overwrite("cpuinfo", own_proc.cpuinfo(_machine("cpuinfo"), cpus))
-            _show_processors()
+            _overwrite("online", _online())
             shown_cpus = cpus
         time.sleep(REFRESH_S)
 
@@ -119,9 +113,9 @@ def _bind(source: Path, target: Path, flags: int) -> None:
         _mount(source, target, BIND | REMOUNT | flags)
 
 
-def _mount(source: Path, target: Path, flags: int, kind: bytes = b"", options: bytes = b"") -> None:
+def _mount(source: Path, target: Path, flags: int) -> None:
     libc = ctypes.CDLL(None, use_errno=True)
-    if libc.mount(bytes(source), bytes(target), kind or None, ctypes.c_ulong(flags), options or None) != 0:
+    if libc.mount(bytes(source), bytes(target), None, ctypes.c_ulong(flags), None) != 0:
         raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()), str(target))
 
 

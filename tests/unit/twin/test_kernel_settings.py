@@ -10,16 +10,15 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.site_server import machine_network_keys
 from ansible_collections.foundation.testbed.plugins.module_utils.linux import sysctl_stand_in
 from ansible_collections.foundation.testbed.plugins.module_utils.linux.kernel_settings import (
-    APPARMOR_SWITCH,
-    CHANGES,
+    COPIES,
     MACHINE_KEYS,
-    ONLINE_PROCESSORS,
     Kernel,
     is_own,
     key_of,
     name_of,
     parse_assignment,
 )
+from ansible_collections.foundation.testbed.plugins.module_utils.linux.stand_ins import copy_kernel_folder
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -159,12 +158,16 @@ def test_what_a_boot_skips_is_listed(node):
     assert node.kernel.without_effect() == ["module ip_vs", "swap /swapfile", "/sys/kernel/mm/x"]
 
 
-def test_a_write_to_the_kernels_files_is_listed_unless_the_stand_ins_have_made_it(node):
-    huge_pages = "sys/kernel/mm/transparent_hugepage/enabled"
-    for name in (huge_pages, ONLINE_PROCESSORS, APPARMOR_SWITCH):
-        (node.kernel.root / CHANGES / name).parent.mkdir(parents=True)
-        (node.kernel.root / CHANGES / name).touch()
-    assert node.kernel.without_effect() == [f"/{huge_pages}"]
+def test_only_a_file_of_the_kernel_that_was_written_is_listed(node, tmp_path):
+    original = tmp_path / "mm"
+    (original / "transparent_hugepage").mkdir(parents=True)
+    for name in ("enabled", "defrag"):
+        (original / "transparent_hugepage" / name).write_text("[always] never")
+    copy = node.kernel.root / COPIES / "sys/kernel/mm"
+    copy_kernel_folder(original, copy)
+    (copy / "transparent_hugepage/enabled").write_text("never")
+    assert (copy / "transparent_hugepage/defrag").read_text() == "[always] never"
+    assert node.kernel.without_effect() == ["/sys/kernel/mm/transparent_hugepage/enabled"]
 
 
 def test_a_host_without_stand_ins_lists_nothing(node):
