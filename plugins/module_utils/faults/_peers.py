@@ -14,6 +14,8 @@ from ..mistake import Mistake
 from ..services import spelled_out
 from ..values import not_among
 
+LOOPBACK = "a loopback address"
+
 
 def with_peer_nodes(params: dict[str, Any], cluster: ClusterView) -> dict[str, Any]:
     """Return a fault's parameters with the nodes of each group and service among its `peers`.
@@ -41,6 +43,8 @@ def peer_address(peer: str, addresses: Mapping[str, str], management: Sequence[s
         reason = "the management address: the controller would lose its nodes"
     elif address == own:
         reason = "the node's own address"
+    if peer in addresses and _beyond_reach(address) == LOOPBACK:  # as with Vagrant's forwarded ports
+        reason = f"a host that Ansible reaches at {address}: set its variable testbed_address"
     if reason:
         raise Mistake("peers", given=f"{peer!r}, {reason}", allowed="any other")
     return address
@@ -61,7 +65,7 @@ def _beyond_reach(address: str) -> str:
     except ValueError:
         return "a host with an unknown address: set its variable testbed_address"
     kinds = {
-        "a loopback address": parsed.is_loopback,
+        LOOPBACK: parsed.is_loopback,
         "the unspecified address": parsed.is_unspecified,
         "a multicast address": parsed.is_multicast,
     }

@@ -54,6 +54,14 @@ def test_a_missing_testbed_id_says_where_it_belongs(act):
     )
 
 
+def test_a_peer_behind_a_forwarded_port_is_refused_with_the_variable_that_helps(act):
+    forwarded = {name: {"ansible_host": "127.0.0.1"} for name in ("db1", "db2")}
+    refused = act("partition", CUT, forwarded, testbed_id="mine")
+    assert (
+        "'db2', a host that Ansible reaches at 127.0.0.1: set its variable testbed_address" in refused["msg"]
+    )
+
+
 def test_a_host_without_an_address_is_looked_up(act, monkeypatch):
     def look_up(name):
         if name != "db2":
