@@ -27,6 +27,7 @@ PROGRAM = "ansible-playbook"
 PROJECT_ENVIRONMENTS = (".venv/bin", "venv/bin")
 TIMEOUT_S = 300
 DEFAULT_CALLBACK_FOLDERS = ("~/.ansible/plugins/callback", "/usr/share/ansible/plugins/callback")
+DEFAULT_INVENTORY_PLUGINS = ("host_list", "script", "auto", "yaml", "ini", "toml")
 # Outside the seal, Ansible must leave no log, cache or compiled code among the user's files.
 WRITES_NOTHING = {
     "ANSIBLE_LOG_PATH": os.devnull,
@@ -46,6 +47,16 @@ class AnsibleFailed(InputError):
     def __init__(self, program: str, folder: Path, last_lines: Sequence[str]):
         super().__init__([f"{program} failed in {folder}:", *last_lines])
         self.last_lines = last_lines
+
+
+@dataclass(frozen=True)
+class Streams:
+    """The input and the error output of a command, as `subprocess` takes them."""
+
+    stdin: int | None = subprocess.DEVNULL
+    stderr: int | None = subprocess.PIPE
+    is_own_terminal: bool = False
+    """Whether `stdin` becomes the command's controlling terminal, which it can open as /dev/tty."""
 
 
 @dataclass(frozen=True)
@@ -78,6 +89,18 @@ class UsersAnsible:
         """The folders in which this Ansible looks for callback plugins."""
         return list(self.settings.get("DEFAULT_CALLBACK_PLUGIN_PATH", DEFAULT_CALLBACK_FOLDERS))
 
+    def with_inventory_plugin(self, name: str, folder: Path) -> dict[str, str]:
+        """Return the variables by which this Ansible tries a further inventory plugin before its own."""
+        folders = self.settings.get("DEFAULT_INVENTORY_PLUGIN_PATH")
+        if folders is None:
+            home = self.settings.get("ANSIBLE_HOME", "~/.ansible")
+            folders = [f"{home}/plugins/inventory", "/usr/share/ansible/plugins/inventory"]
+        enabled = self.settings.get("INVENTORY_ENABLED", DEFAULT_INVENTORY_PLUGINS)
+        return {
+            "ANSIBLE_INVENTORY_PLUGINS": os.pathsep.join([str(folder), *folders]),
+            "ANSIBLE_INVENTORY_ENABLED": ",".join([name, *enabled]),
+        }
+
     def beside(self, name: str) -> str:
         """Return the path of another program of this installation, such as ansible-inventory."""
         return str(self.program.with_name(name))
@@ -86,24 +109,33 @@ class UsersAnsible:
         """Run a command that must succeed, and return its output; raises InputError."""
         done = self.run(command, environment)
         if done.returncode:
-            reason = done.stderr.strip() or f"exit status {done.returncode}"
-            raise AnsibleFailed(Path(command[0]).name, self.folder, reason.splitlines()[-20:])
+            raise self.failure(command[0], done)
         return done.stdout
 
+    def failure(self, program: str, done: subprocess.CompletedProcess[str]) -> AnsibleFailed:
+        """Return the error for a program that has failed, with the end of its own error output."""
+        reason = (done.stderr or "").strip() or f"exit status {done.returncode}"
+        return AnsibleFailed(Path(program).name, self.folder, reason.splitlines()[-20:])
+
     def run(
-        self, command: Sequence[str], environment: Mapping[str, str] | None = None
+        self,
+        command: Sequence[str],
+        environment: Mapping[str, str] | None = None,
+        streams: Streams | None = None,
     ) -> subprocess.CompletedProcess[str]:
         """Run a command in the user's folder, outside the seal; raises InputError if it gives no result."""
         name = Path(command[0]).name
+        streams = streams or Streams()
         with self.private_folder() as temporary:
             own = {"ANSIBLE_LOCAL_TEMP": str(temporary), **WRITES_NOTHING, **(environment or {})}
             try:
                 return subprocess.run(
-                    command,
+                    ["setsid", "--ctty", *command] if streams.is_own_terminal else command,
                     cwd=self.folder,
                     env={**self.environment, **own},
-                    stdin=subprocess.DEVNULL,
-                    capture_output=True,
+                    stdin=streams.stdin,
+                    stdout=subprocess.PIPE,
+                    stderr=streams.stderr,
                     errors="surrogateescape",
                     timeout=TIMEOUT_S,
                     check=False,

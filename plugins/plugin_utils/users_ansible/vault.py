@@ -7,6 +7,8 @@ from __future__ import annotations
 import contextlib
 import getpass
 import os
+import re
+import signal
 import sys
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -16,14 +18,23 @@ from typing import Any
 from ...module_utils.mistake import Mistake
 from ..inputs.validation import InputError
 from .installation import UsersAnsible
+from .password_script import run_password_script
 
 PROMPT = "prompt"
 FILE_OPTIONS = ("--vault-password-file", "--vault-pass-file")
 ID_OPTION = "--vault-id"
 ASKING_OPTIONS = ("--ask-vault-password", "--ask-vault-pass", "-J")
+INTERRUPTED = (-signal.SIGINT, 128 + signal.SIGINT)
+"""The exit statuses of a script after Ctrl-C."""
+_VARIABLE = re.compile(r"\$(\w+)|\$\{([^}]*)\}", re.ASCII)
 
 Ask = Callable[[str], str]
 """Asks the user for a password; raises InputError if nobody can answer."""
+Warn = Callable[[str], None]
+
+
+class ScriptInterrupted(InputError):
+    """The user has stopped a script for a password."""
 
 
 @dataclass(frozen=True)
@@ -82,27 +93,71 @@ def ask_at_terminal(question: str) -> str:
     )
 
 
-def unlock(sources: Sequence[VaultSource], ansible: UsersAnsible, ask: Ask) -> list[VaultPassword]:
-    """Return the password of each source; raises InputError."""
-    return [VaultPassword(source.label, _password(source, ansible, ask)) for source in sources]
+def warn_at_terminal(warning: str) -> None:
+    """Show a warning outside a playbook."""
+    print(f"warning: {warning}", file=sys.stderr)
 
 
-def _password(source: VaultSource, ansible: UsersAnsible, ask: Ask) -> str:
-    if source.place == PROMPT:
-        return ask(f"Vault password ({source.label}):")
-    is_in_home = source.place.startswith("~/")
-    path = (
-        Path(ansible.environment["HOME"], source.place[2:]) if is_in_home else ansible.folder / source.place
-    )
-    if not path.is_file():
-        raise InputError(
-            Mistake("vault", given=str(path), allowed="a file with the password, or a script for it")
-        )
-    if not os.access(path, os.X_OK):
-        return path.read_text(encoding="utf-8", errors="surrogateescape").strip()
+def unlock(
+    sources: Sequence[VaultSource], ansible: UsersAnsible, ask: Ask, warn: Warn = warn_at_terminal
+) -> list[VaultPassword]:
+    """Return the passwords of the sources; raises InputError.
+
+    As in Ansible, a file or a script that gives none is only a warning if another source gives one.
+    """
+    passwords = []
+    failures: dict[VaultSource, InputError] = {}
+    for source in sources:
+        if source.place == PROMPT:
+            passwords.append(VaultPassword(source.label, ask(f"Vault password ({source.label}):")))
+            continue
+        try:
+            passwords.append(VaultPassword(source.label, _read_password(source, ansible)))
+        except ScriptInterrupted:
+            raise
+        except InputError as error:
+            failures[source] = error
+    if failures and not passwords:
+        raise InputError([mistake for error in failures.values() for mistake in error.mistakes])
+    for source, failure in failures.items():
+        warn(f"The vault id {source.label} has no password, so it is left out. {' '.join(failure.problems)}")
+    return passwords
+
+
+def _read_password(source: VaultSource, ansible: UsersAnsible) -> str:
+    path = ansible.folder / _expand(source.place, ansible.environment)
+    allowed = "a file with the password, or a script for it"
+    try:
+        if not path.is_file():
+            raise InputError(Mistake("vault", given=str(path), allowed=allowed))
+        if os.access(path, os.X_OK):
+            password = _ask_script(path, source.label, ansible)
+        else:
+            password = path.read_text(encoding="utf-8", errors="surrogateescape").strip()
+    except OSError as error:
+        raise InputError(Mistake("vault", given=f"{path} ({error.strerror})", allowed=allowed)) from None
+    if not password:
+        raise InputError(Mistake("vault", given=f"{path}, whose password is empty", allowed=allowed))
+    return password
+
+
+def _expand(place: str, environment: Mapping[str, str]) -> str:
+    """Return a path with the user's variables and home folder in it. An unknown variable stays as it is."""
+    place = _VARIABLE.sub(lambda match: environment.get(match[1] or match[2], match[0]), place)
+    if place.startswith("~/") and "HOME" in environment:  # under sudo, this process has another home
+        return environment["HOME"] + place[1:]
+    return os.path.expanduser(place)  # noqa: PTH111 (pathlib raises for an unknown user)
+
+
+def _ask_script(path: Path, label: str, ansible: UsersAnsible) -> str:
     # Ansible tells a script which vault it needs only if the script's name ends like this.
     takes_label = path.stem.endswith("-client")
-    return ansible.output([str(path), *([ID_OPTION, source.label] if takes_label else [])]).strip("\r\n")
+    done = run_password_script([str(path), *([ID_OPTION, label] if takes_label else [])], ansible)
+    if done.returncode in INTERRUPTED:
+        raise ScriptInterrupted(Mistake("vault", f"{path} was interrupted"))
+    if done.returncode:
+        raise ansible.failure(str(path), done)
+    return done.stdout.strip("\r\n")
 
 
 def vault_environment(passwords: Sequence[VaultPassword], folder: Path, seen_as: Path) -> dict[str, str]:
