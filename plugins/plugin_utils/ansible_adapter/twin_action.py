@@ -61,7 +61,7 @@ class TwinAction(ActionBase):  # type: ignore[misc]
 
     def read_inputs(self, ansible: UsersAnsible) -> Inputs:
         """Unlock the vault and read the inventory, and keep both for the lab; raises InputError."""
-        inputs = read_inputs(self.lab, ansible, _ask_password)
+        inputs = read_inputs(self.lab, ansible, _ask_password, Display().warning)
         if not self._task.check_mode:
             store(inputs, self.original.secrets)
         return inputs

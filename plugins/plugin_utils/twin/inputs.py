@@ -4,20 +4,22 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
 from ...module_utils.mistake import Mistake
 from ...module_utils.values import not_among
 from ...module_utils.words import listed
+from ..cluster.repository_checksum import MAX_READ_BYTES, source_files
 from ..cluster.twin_hosts import TwinLab
 from ..inputs.validation import InputError, Source
 from ..users_ansible.installation import UsersAnsible
-from ..users_ansible.vault import Ask, VaultPassword, split_vault_arguments, unlock
+from ..users_ansible.vault import Ask, VaultPassword, Warn, split_vault_arguments, unlock, warn_at_terminal
 from .inventory import SiteInventory, read_inventory
-from .logins import host_overrides
+from .logins import host_overrides, passwords_read_by
 
 FILE = "inputs.json"
 
@@ -29,19 +31,31 @@ class Inputs:
     inventory: SiteInventory
     passwords: list[VaultPassword]
     checksum: str
+    read_passwords: Sequence[str] = ()
+    """The variables for a login's password that the repository also reads."""
 
 
-def read_inputs(lab: TwinLab, ansible: UsersAnsible, ask: Ask) -> Inputs:
+def read_inputs(lab: TwinLab, ansible: UsersAnsible, ask: Ask, warn: Warn = warn_at_terminal) -> Inputs:
     """Unlock the vault and read the inventory; raises InputError, also if `cluster.yml` contradicts it."""
     twin = lab.site.twin
     if missing := missing_playbooks(lab):
         raise InputError(missing)
     sources, _others = split_vault_arguments(twin.arguments, ansible.settings)
-    passwords = unlock(sources, ansible, ask)
+    passwords = unlock(sources, ansible, ask, warn)
     inventory = read_inventory(ansible, twin.inventories, passwords, twin.playbooks[0])
     if problems := list(_contradictions(lab, inventory)):
         raise Source(lab.file).refused(problems)
-    return Inputs(inventory, passwords, lab.checksum)
+    return Inputs(inventory, passwords, lab.checksum, passwords_read_by(_texts(lab, inventory)))
+
+
+def _texts(lab: TwinLab, inventory: SiteInventory) -> Iterator[str]:
+    """Yield the texts that may read a variable. The inventory's values include those in encrypted files."""
+    yield from lab.site.twin.arguments
+    yield json.dumps(inventory.variables)
+    for path in source_files(lab.folder, lab.site.twin):
+        with contextlib.suppress(OSError):  # Ansible reports it, if it needs the file
+            if path.is_file() and path.stat().st_size <= MAX_READ_BYTES:
+                yield path.read_text(encoding="utf-8", errors="replace")
 
 
 def missing_playbooks(lab: TwinLab) -> list[Mistake]:
@@ -70,6 +84,7 @@ def _contradictions(lab: TwinLab, inventory: SiteInventory) -> Iterator[Mistake]
 
 def differences(lab: TwinLab, inventory: SiteInventory) -> Iterator[str]:
     """Yield a sentence on each way in which the twin differs from the inventory."""
+    yield from inventory.warnings
     names = [name for name in inventory.hosts if name not in lab.site.hosts]
     if names:
         shown = (
@@ -97,4 +112,6 @@ def stored(folder: Path) -> Inputs | None:
     except FileNotFoundError:
         return None
     passwords = [VaultPassword(**vault) for vault in data["passwords"]]
-    return Inputs(SiteInventory(**data["inventory"]), passwords, data["checksum"])
+    return Inputs(
+        SiteInventory(**data["inventory"]), passwords, data["checksum"], data.get("read_passwords", ())
+    )

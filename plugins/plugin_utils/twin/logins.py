@@ -12,10 +12,11 @@ from __future__ import annotations
 import json
 import os
 import pwd
+import re
 import shlex
 import socket
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -28,11 +29,14 @@ from .serving import Handler, relay
 
 SYSTEM_CONFIG = "/etc/ssh/ssh_config"
 CONNECT_S = 10
+PASSWORD_VARIABLES = ("ansible_password", "ansible_ssh_pass", "ansible_ssh_password")
 CLEARED_VARIABLES = (
     "ansible_ssh_common_args", "ansible_ssh_extra_args", "ansible_scp_extra_args", "ansible_sftp_extra_args",
-    "ansible_password", "ansible_ssh_pass", "ansible_ssh_password", "ansible_ssh_private_key",
-    "ansible_private_key", "ansible_ssh_pkcs11_provider",
+    *PASSWORD_VARIABLES, "ansible_ssh_private_key", "ansible_private_key", "ansible_ssh_pkcs11_provider",
 )  # fmt: skip
+_COMMENT = re.compile(r"^[ \t]*#.*", re.MULTILINE)
+# The name of a password, unless a value follows it, as in YAML, JSON or INI.
+_READ_PASSWORD = re.compile(rf"""\b({"|".join(PASSWORD_VARIABLES)})\b(?!["']?[ \t]*(?::|=[^=]))""")
 ENVIRONMENT = {
     "ANSIBLE_TRANSPORT": "ssh",
     "ANSIBLE_ASK_PASS": "false",
@@ -71,6 +75,15 @@ def names_of(name: str, site: Site) -> list[str]:
     return [name, *host.aliases, *(str(address.ip) for address in host.interfaces.values())]
 
 
+def passwords_read_by(texts: Iterable[str]) -> list[str]:
+    """Return the variables for a login's password that some text reads, and does not only set. Pure.
+
+    Only these keep their values. Ansible resolves a password for every login, and one that comes from a
+    store outside the seal would then fail a playbook that has no need of it.
+    """
+    return sorted({name for text in texts for name in _READ_PASSWORD.findall(_COMMENT.sub("", text))})
+
+
 def root_login(lab: LabPaths, lab_address: str) -> list[str]:
     """Return the ssh command by which the controller logs in to a host, without the user's settings."""
     options = [f"-oUserKnownHostsFile={lab.ssh / 'known_hosts'}", "-oBatchMode=yes", "-oConnectTimeout=30"]
@@ -83,23 +96,28 @@ def open_logins(seal: Seal, lab_addresses: Iterable[str]) -> dict[socket.socket,
     known_hosts = seal.lab.ssh / "known_hosts"
     host_keys = (path.read_text(encoding="utf-8") for path in sorted(seal.lab.ssh.glob("hosts/*.pub")))
     seal.replace_file(key, key.read_text(encoding="utf-8"), 0o600)
+    public_key = key.with_suffix(".pub")  # a playbook may authorize the key with which it logs in
+    seal.replace_file(public_key, public_key.read_text(encoding="utf-8"))
     seal.replace_file(known_hosts, "".join(f"* {line}" for line in host_keys))
     seal.replace_file(SYSTEM_CONFIG, f"Host *\n  IdentityFile {key}\n  UserKnownHostsFile {known_hosts}\n")
     seal.replace_file(Path(pwd.getpwuid(0).pw_dir, ".ssh/config"), "")
     return {seal.listen(address, 22): partial(_relay_to, address) for address in lab_addresses}
 
 
-def write_login_variables(seal: Seal, site: Site, lab_addresses: Mapping[str, str]) -> Path:
+def write_login_variables(
+    seal: Seal, site: Site, lab_addresses: Mapping[str, str], read_passwords: Collection[str]
+) -> Path:
     """Write the variables that lead Ansible's logins to the relays, and return their file in the seal."""
     lines = []
     for name, address in lab_addresses.items():
         patterns = dict.fromkeys(form for one in names_of(name, site) for form in (one, one.lower()))
         lines += [f"Host {' '.join(patterns)}", f"  HostName {address}"]
     config = seal.add_file("ssh_config", "\n".join([*lines, "Host *", f"  Include {SYSTEM_CONFIG}", ""]))
-    return seal.add_file("logins.json", json.dumps(_variables(config, seal.lab.ssh / "id_ed25519")))
+    variables = _variables(config, seal.lab.ssh / "id_ed25519", read_passwords)
+    return seal.add_file("logins.json", json.dumps(variables))
 
 
-def _variables(config: Path, key: Path) -> dict[str, Any]:
+def _variables(config: Path, key: Path, read_passwords: Collection[str]) -> dict[str, Any]:
     """Return the variables of all logins. Ansible gives ssh these options first, and ssh takes the first."""
     options = {
         "Port": 22,
@@ -109,10 +127,13 @@ def _variables(config: Path, key: Path) -> dict[str, Any]:
         "ServerAliveInterval": 5,  # a node that reboots may not close its connections
         "ServerAliveCountMax": 12,
         "KexAlgorithms": "curve25519-sha256",
+        "PasswordAuthentication": "no",  # a password that the playbooks read must not log in
+        "KbdInteractiveAuthentication": "no",
     }
     arguments = ["-F", str(config), *(f"-o{name}={value}" for name, value in options.items())]
     return {
-        **dict.fromkeys(CLEARED_VARIABLES, ""),
+        **{name: "" for name in CLEARED_VARIABLES if name not in read_passwords},
+        "ansible_ssh_password_mechanism": "disable",
         "ansible_ssh_args": shlex.join(arguments),
         "ansible_ssh_executable": "ssh",
         "ansible_ssh_private_key_file": str(key),

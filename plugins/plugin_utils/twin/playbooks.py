@@ -20,23 +20,25 @@ from ..cluster.twin_hosts import TwinLab
 from ..inputs.arguments import LOGIN_PROMPT_OPTIONS
 from ..inputs.printable import printable
 from ..records.origins import Origin, parse_origins
-from ..users_ansible import origin_events, task_events, variables
+from ..users_ansible import inventory_replay, origin_events, task_events, variables
 from ..users_ansible.handlers import Handlers, parse_handlers
 from ..users_ansible.installation import UsersAnsible, find_ansible
 from ..users_ansible.outcome import Playbook, TaskResult, parse_tasks
 from ..users_ansible.vault import split_vault_arguments, vault_environment
 from . import entering, logins
 from .inputs import Inputs, stored
+from .inventory import is_list_of_hosts
 from .kernel_limits import beyond_containers
 from .seal import Seal, open_seal
 from .serving import serving
 from .way_out import open_proxy
 
-INVENTORY_COPY = ".twin-hosts.json"
+INVENTORY_COPY = "inventory/hosts.testbed-copy"
 SELECTING_OPTIONS = ("-t", "--tags", "--start-at-task")
 ENVIRONMENT = {
-    "ANSIBLE_INVENTORY_ENABLED": "yaml",
+    "ANSIBLE_INVENTORY_ENABLED": f"{inventory_replay.NAME},yaml",
     "ANSIBLE_INVENTORY_UNPARSED_FAILED": "true",
+    "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED": "true",  # never go on without the copy
     "ANSIBLE_CACHE_PLUGIN": "memory",  # the user's cache has the facts of the original hosts
     "ANSIBLE_NO_TARGET_SYSLOG": "true",  # runs store the nodes' logs, which would have the tasks' arguments
     "PYTHONUNBUFFERED": "1",
@@ -154,7 +156,16 @@ class Deployment:
     ) -> Iterator[tuple[Seal, list[Path], dict[str, str]]]:
         """Yield the seal, the inventories and the environment for a program that starts Ansible itself."""
         with self._opened(show, []) as seal:
-            yield seal, self._place_inventories(seal), self._environment(seal)
+            # A list of hosts does not fit into ANSIBLE_INVENTORY. The copy has its hosts.
+            sources = self._place_inventories(seal)
+            paths = [Path(source) for source in sources if not is_list_of_hosts(source, self.lab.folder)]
+            yield seal, paths, self._environment(seal)
+
+    def write_login_variables(self, seal: Seal) -> Path:
+        """Write the variables that replace the user's logins, and return their file in the seal."""
+        return logins.write_login_variables(
+            seal, self.lab.site, self.lab_addresses, self.inputs.read_passwords
+        )
 
     @contextlib.contextmanager
     def _opened(self, show: Callable[[str], None], blocked: list[str]) -> Iterator[Seal]:
@@ -175,7 +186,7 @@ class Deployment:
         _sources, arguments = split_vault_arguments(twin.arguments, {})
         if list(playbook.files) != twin.playbooks:
             arguments = without_task_selection(arguments)
-        login_variables = logins.write_login_variables(seal, self.lab.site, self.lab_addresses)
+        login_variables = self.write_login_variables(seal)
         return [
             str(self.ansible.program),
             *(f"--inventory={source}" for source in self._place_inventories(seal)),
@@ -189,34 +200,39 @@ class Deployment:
     def _tasks(self, seal: Seal) -> list[TaskResult]:
         return parse_tasks(seal.read_file(task_events.FILE), self.lab.folder)
 
-    def _place_inventories(self, seal: Seal) -> list[Path]:
-        """Put the inventory's copy where the original is, so that Ansible finds the variables beside it.
-
-        Returns the sources for Ansible. Only the first has hosts; the last has the testbed's variables.
-        """
-        originals = [self.lab.folder / source for source in self.lab.site.twin.inventories]
-        existing = [source for source in originals if source.exists()]
-        folders = [source if source.is_dir() else source.parent for source in existing]
-        sources = [
-            folder / INVENTORY_COPY for folder in dict.fromkeys(folders or [entering.INSIDE / "listed"])
+    @property
+    def _users_sources(self) -> list[str]:
+        """The sources of the user's inventory as Ansible names them: absolute paths, or lists of hosts."""
+        folder = self.lab.folder.resolve()
+        return [
+            source if is_list_of_hosts(source, folder) else os.path.normpath(folder / source)
+            for source in self.lab.site.twin.inventories
         ]
-        no_hosts = json.dumps({"all": {}})
-        seal.replace_file(sources[0], json.dumps(self.inputs.inventory.copy_for(self.lab_addresses)))
-        for source in sources[1:]:
-            seal.replace_file(source, no_hosts)
+
+    def _place_inventories(self, seal: Seal) -> list[str]:
+        """Write the inventory's copy, and return the sources for Ansible.
+
+        The user's own come first, so that Ansible finds the variables beside them. The copy stands in for
+        their content. It is the last source, and has the testbed's variables beside it.
+        """
+        copy = seal.add_file(INVENTORY_COPY, json.dumps(self.inputs.inventory.copy_for(self.lab_addresses)))
         for name, overrides in logins.host_overrides(self.lab.site, self.inputs.inventory).items():
             seal.add_file(f"inventory/host_vars/{name}.json", json.dumps(overrides))
-        return [*sources, seal.add_file("inventory/hosts.json", no_hosts)]
+        return [*self._users_sources, str(copy)]
 
     def _environment(self, seal: Seal) -> dict[str, str]:
         plugin = _add_callback(seal, task_events)
         callbacks = self.ansible.callback_folders
+        replay = _add_plugin(seal, inventory_replay, f"inventory_plugins/{inventory_replay.NAME}.py")
         return {
             **self.ansible.environment,
             **ENVIRONMENT,
             **logins.ENVIRONMENT,
             **vault_environment(self.inputs.passwords, seal.shared, entering.INSIDE),
             "ANSIBLE_CALLBACK_PLUGINS": os.pathsep.join([*callbacks, str(plugin.parent)]),
+            "ANSIBLE_INVENTORY_PLUGINS": str(replay.parent),
+            inventory_replay.COPY_VARIABLE: str(entering.INSIDE / INVENTORY_COPY),
+            inventory_replay.SOURCES_VARIABLE: json.dumps(self._users_sources),
         }
 
     def _refresh_apt_lists(self, show: Callable[[str], None]) -> None:
@@ -235,8 +251,11 @@ class Deployment:
 
 def _add_callback(seal: Seal, plugin: ModuleType) -> Path:
     """Give the user's Ansible a callback plugin; returns its path inside the seal."""
-    source = Path(str(plugin.__file__)).read_text(encoding="utf-8")
-    return seal.add_file(f"callbacks/{plugin.CallbackModule.CALLBACK_NAME}.py", source)
+    return _add_plugin(seal, plugin, f"callbacks/{plugin.CallbackModule.CALLBACK_NAME}.py")
+
+
+def _add_plugin(seal: Seal, plugin: ModuleType, name: str) -> Path:
+    return seal.add_file(name, Path(str(plugin.__file__)).read_text(encoding="utf-8"))
 
 
 def without_task_selection(arguments: Sequence[str]) -> list[str]:

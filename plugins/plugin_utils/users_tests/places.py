@@ -78,7 +78,7 @@ def sealed_as_user(twin: Deployment, show: Show) -> Iterator[Place]:
     Testinfra takes no extra variables, so the logins are a further inventory.
     """
     with twin.opened_for_program(show) as (seal, inventories, environment):
-        variables = seal.read_file(logins.write_login_variables(seal, twin.lab.site, twin.lab_addresses).name)
+        variables = seal.read_file(twin.write_login_variables(seal).name)
         for name in twin.lab_addresses:
             seal.add_file(f"logins/host_vars/{name}.json", variables)
         with_logins = [*inventories, seal.add_file("logins/hosts.json", json.dumps({"all": {}}))]

@@ -7,12 +7,16 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
+import pytest
 from ansible.template import Templar, trust_as_template
 from ansible_collections.foundation.testbed.plugins.plugin_utils.attached import survey
 from ansible_collections.foundation.testbed.plugins.plugin_utils.attached.logins import (
+    Login,
     UsersInventory,
     login_variables,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new.new_attached import new_attached
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.request import TwinRequest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.installation import (
     find_ansible,
 )
@@ -53,6 +57,21 @@ def test_a_floating_address_is_found_on_an_interface_of_its_own():
 def test_whatever_a_host_prints_gives_only_plain_names(address, unit):
     read = host("web", [address], unit, reached=address)
     assert not set("".join([*read.fixed, *read.floating, *read.services])) & set("{}'\" \n#")
+
+
+@pytest.mark.slow
+def test_new_names_an_inventory_that_ansible_cannot_parse(tmp_path, monkeypatch):
+    (tmp_path / "web").write_text("w1\nw2\n")
+    (tmp_path / "db").write_text("d1 ansible_host = 10.84.2.21\n")
+    logins = {
+        name: Login(name, [], 0, "ssh", {}, [f"10.0.2.2 5 {address} 22", f"2: eth0 inet {address}/24"])
+        for name, address in (("w1", "10.84.2.11"), ("w2", "10.84.2.12"))
+    }
+    monkeypatch.setattr(UsersInventory, "logins", lambda *_arguments: logins)
+    monkeypatch.chdir(tmp_path)
+    lines = []
+    new_attached("site", TwinRequest(inventories=["web", "db"]), None, lines.append)
+    assert "warning: Ansible cannot parse db as an inventory" in "\n".join(lines)
 
 
 def test_a_login_is_read_from_settings_variables_and_arguments_without_connecting(tmp_path):

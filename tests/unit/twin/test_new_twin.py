@@ -132,6 +132,12 @@ def test_the_variables_beside_a_playbook_in_a_subfolder_count(site):
 
 
 @pytest.mark.slow
+def test_an_inventory_that_ansible_cannot_parse_is_named_beside_one_that_it_can(site):
+    (site / "db").write_text("[db]\nd1 ansible_host = 10.84.2.21\n")
+    assert "warning: Ansible cannot parse db as an inventory" in new(inventories=["staging", "db"])
+
+
+@pytest.mark.slow
 def test_a_vault_without_its_password_names_the_option(site):
     (site / "ansible.cfg").unlink()
     with pytest.raises(InputError, match="-- --vault-password-file FILE"):

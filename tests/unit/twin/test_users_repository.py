@@ -166,11 +166,10 @@ def test_the_copy_of_an_inventory_has_its_own_variables_and_order_but_nothing_of
     inventory = read_inventory(ansible, ["staging"], passwords)
     assert (inventory.hosts, sorted(inventory.groups_of("w1"))) == (["w2", "w1", "w3"], ["all_web", "web"])
     assert inventory.variables["w1"]["ansible_host"] == "10.0.0.1"
-    children = inventory.copy_for(["w1", "w2"])["all"]["children"]
-    web = children["all_web"]["children"]["web"]
-    assert (list(web["hosts"].items()), web["vars"]) == ([("w2", {"n": 2}), ("w1", {})], {"port": 80})
-    assert list(children["ungrouped"]["hosts"]) == ["me"]
-    assert "hidden" not in json.dumps(children)
+    copy = inventory.copy_for(["w1", "w2"])
+    assert (list(copy["hosts"]), copy["hosts"]["w2"]["n"]) == (["me", "w2", "w1"], 2)
+    assert copy["groups"]["web"] == {"hosts": ["w2", "w1"], "children": [], "vars": {"port": 80}}
+    assert "hidden" not in json.dumps(copy)
     assert not (home / "ansible.log").exists()
 
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
@@ -20,11 +21,12 @@ from ...cluster.attach import login_argument_problems
 from ...cluster.description import parse_cluster
 from ...cluster.twin import Repository
 from ...inputs.validation import InputError
+from ...twin.inventory import read_inventory
 from ...twin.survey.asking import roles_path
 from ...twin.survey.request import TwinRequest, inventory_paths, program_path, project_folder
 from ...twin.survey.writing import flow_list, load_line, scalar
 from ...twin.units_key import managed_lines
-from ...users_ansible.installation import find_ansible
+from ...users_ansible.installation import AnsibleFailed, find_ansible
 from ..location import CLUSTERS
 from .naming import check_name, lab_identity
 from .new_files import place_cluster, refuse_existing, write_files
@@ -84,8 +86,11 @@ def new_attached(
         ansible_playbook=program,
     )
 
+    inventory = UsersInventory.unlocked(ansible, repository)
+    with contextlib.suppress(AnsibleFailed):  # the logins need no listing, and report their own errors
+        warnings += read_inventory(ansible, inventories, inventory.passwords).warnings
     hosts = {}
-    for host, login in UsersInventory.unlocked(ansible, repository).logins(["all"], survey.COMMANDS).items():
+    for host, login in inventory.logins(["all"], survey.COMMANDS).items():
         if login.transport == "ssh":
             hosts[host] = survey.read_host(login.groups, login.outputs)
         else:

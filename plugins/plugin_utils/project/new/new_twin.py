@@ -182,6 +182,7 @@ def _survey(
         packages=packages.result(),
     )
     warnings = ["\n  ".join(["The syntax check fails:", *syntax_errors])] if syntax_errors else []
+    warnings += inventory.warnings
     if files.is_cut_short:
         warnings.append(
             f"The repository is too large to read; the proposal rests on up to {MAX_FILES:,} files."
