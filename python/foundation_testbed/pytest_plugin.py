@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The pytest plugin with the fixture `lab`. It does nothing until a test asks for that."""
+"""The pytest plugin with the fixture `lab`. It reaches no lab until a test asks for that."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from typing import Any
 
 import pytest
 
+from ._testinfra_options import without_testinfra_options
 from .lab import Lab
 
 
@@ -20,6 +21,13 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.getgroup("foundation_testbed").addoption(
         "--testbed-inventory", metavar="NAME", help="The inventory of the fixture `lab`, as in `testbed -i`."
     )
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_load_initial_conftests(early_config: pytest.Config, parser: pytest.Parser) -> Iterator[None]:
+    """Let the options of the suite's `conftest.py` go before testinfra's."""
+    with without_testinfra_options(early_config, parser):
+        yield
 
 
 @pytest.fixture(scope="session")

@@ -112,3 +112,26 @@ def test_the_fixture_alone_uses_the_python_of_the_testbed_command(tmp_path, monk
     )
     (tmp_path / "testbed").unlink()
     assert b"bin folder to the PATH" in subprocess.run(command, capture_output=True, check=False).stderr
+
+
+OWN_OPTIONS = """
+def pytest_addoption(parser):
+    parser.addoption("--hosts", default="localhost")
+    parser.getgroup("mine").addoption("--sudo", action="store_true", dest="as_root")
+"""
+USES_THEM = """
+def test_it(pytestconfig):
+    print("options:", *map(pytestconfig.getoption, ["--hosts", "--sudo", "--connection", "--nagios"]))
+"""
+
+
+@pytest.mark.parametrize(
+    ("arguments", "expected"),
+    [([], "localhost False None False"), (["--hosts=a", "--sudo", "--connection=ssh"], "a True ssh False")],
+)
+def test_a_suite_keeps_its_own_options_although_testinfra_has_the_same(tmp_path, arguments, expected):
+    (tmp_path / "conftest.py").write_text(OWN_OPTIONS)
+    (tmp_path / "test_it.py").write_text(USES_THEM)
+    line = [sys.executable, "-m", "pytest", "-s", "--disable-plugin-autoload"]
+    line += ["-ptestinfra.plugin", "-pfoundation_testbed.pytest_plugin", *arguments]
+    assert f"options: {expected}\n" in subprocess.check_output(line, cwd=tmp_path, text=True)
