@@ -34,6 +34,7 @@ from ..plan.timeline import Placed, draw_timeline, having
 from ..records.plan_checks import PlannedCheck
 from ..records.run_state import Refused
 from ..records.sightings import AFTER, ASKED, BEFORE, CHECKS, Seen
+from ..system import counting_query
 from .acknowledged import UnknownIds, gather_acknowledged
 from .admission import BEFORE_THE_START
 from .answers import Answer, problem_of
@@ -83,7 +84,7 @@ def _open_named_checks(run: Run, hosts: Hosts, user: User) -> bool:
     asking = _Asking(run, hosts, user, BEFORE)
     if not (reasons := list(_prepare_test_commands(run, asking))):
         asking.until_decided(run.plan.checks.named, PATIENCE_S)
-        reasons = list(_objections(asking.latest.values()))
+        reasons = list(objections(asking.latest.values(), run.plan.checks.named))
     if reasons := [BEFORE_THE_START] * user.interrupted() or reasons:
         with run.editing() as state:
             state.refused = Refused(reasons=reasons, status=int(ExitStatus.VERDICT_UNKNOWN))
@@ -113,17 +114,20 @@ def _prepare_test_commands(run: Run, asking: _Asking) -> Iterator[str]:
     asking.ask([], having(timeline, templates.FIRST))
 
 
-def _objections(sightings: Collection[Seen]) -> Iterator[str]:
+def objections(sightings: Collection[Seen], checks: Sequence[PlannedCheck]) -> Iterator[str]:
+    """Yield a reason to refuse the run for each check that does not hold before the load. Pure."""
+    counting = {check.name for check in checks if counting_query.always_returns_a_row(check.sql)}
     for each in sightings:
         if each.result == UNABLE:
             yield f'The check "{each.name}" cannot ask on {each.node}, even before any load: {each.start}'
         elif each.result == UNDECIDED:
             yield f'The check "{each.name}" is undecided, even before any load: {each.start}'
         elif each.result == FOUND and each.rule != SOMETIMES:
-            yield (
-                f'The check "{each.name}" is violated before any load. If an earlier run has left that, '
-                f"`testbed reset` erases it. It finds: {each.start}"
-            )
+            if each.name in counting:
+                advice = f"It always is, as {counting_query.ADVICE}"
+            else:
+                advice = "If an earlier run has left that, `testbed reset` erases it"
+            yield f'The check "{each.name}" is violated before any load. {advice}. It finds: {each.start}'
 
 
 def close_checks(run: Run, hosts: Hosts, user: User) -> None:

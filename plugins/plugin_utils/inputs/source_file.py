@@ -25,6 +25,7 @@ from .validation import InputError, Source, key_text, word
 MAX_VALUES = 100_000
 # PyYAML is recursive; without this limit, deep nesting would raise RecursionError at an arbitrary place.
 MAX_DEPTH = 100
+MAX_NUMBER_LENGTH = 200
 _OCTAL_OR_BASE_60 = re.compile(r"[+-]?(0[0-9]{1,99}|[0-9]{1,99}:[0-9:.]{1,99})")
 
 
@@ -75,22 +76,37 @@ def _invisible_cause(text: str, last_line: int) -> str:
     return f"; line {number} has a no-break space" if number else ""
 
 
-def _misread_numbers(node: yaml.Node | None, path: tuple[Any, ...], loader: _Loader) -> Iterator[Mistake]:
-    """Yield a warning for each number that YAML 1.1 does not read as decimal; secrets are not shown."""
+def _misread_numbers(
+    node: yaml.Node | None, path: tuple[Any, ...], loader: _Loader, is_text: bool = False
+) -> Iterator[Mistake]:
+    """Yield a warning for each number that YAML 1.1 does not read as it is typed; secrets are not shown.
+
+    A number `is_text` in the end if it is a header, or follows a word in a list, as an argument does.
+    """
     if isinstance(node, yaml.SequenceNode):
+        starts_with_word = bool(node.value) and node.value[0].tag.endswith(":str")
         for i, value in enumerate(node.value):
-            yield from _misread_numbers(value, (*path, i), loader)
+            yield from _misread_numbers(value, (*path, i), loader, starts_with_word)
     elif isinstance(node, yaml.MappingNode):
         for key, value in node.value:
-            yield from _misread_numbers(value, (*path, key.value), loader)
-    elif node and node.tag.endswith((":int", ":float")) and _OCTAL_OR_BASE_60.fullmatch(node.value):
+            yield from _misread_numbers(value, (*path, key.value), loader, path[-1:] == ("headers",))
+    elif node and node.tag.endswith((":int", ":float")) and len(node.value) <= MAX_NUMBER_LENGTH:
         number = loader.construct_object(node)
-        if ":" in node.value or number != int(node.value):
+        if cause := _cause_of_misreading(node.value, number, is_text):
             meaning = "is another number" if any(map(is_secret, path)) else f"{node.value} means {number}"
-            rule = "colons as base 60" if ":" in node.value else "a leading zero as octal"
-            yield Mistake(
-                key_text(path), f"{meaning}, as YAML reads {rule}; write the plain number, or quote it"
-            )
+            yield Mistake(key_text(path), f"{meaning}, as YAML reads {cause}")
+
+
+def _cause_of_misreading(typed: str, number: float, is_text: bool) -> str:
+    """Return the rule by which a number differs from what was typed, with advice; empty if it does not."""
+    if _OCTAL_OR_BASE_60.fullmatch(typed):
+        if ":" in typed:
+            return "colons as base 60; write the plain number, or quote it"
+        if number != int(typed):
+            return "a leading zero as octal; write the plain number, or quote it"
+    if is_text and str(number) != typed:
+        return "it as a number; quote it to keep it as it is typed"
+    return ""
 
 
 class _Loader(TabLoader):

@@ -54,7 +54,8 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
     faults, wrong = compile_faults(scenario, cluster)
     problems = [*_misfits(scenario, cluster), *wrong]
     if problems:
-        raise scenario.source(scenario_id).refused(problems)
+        tests = tests_of(scenario.system, cluster)
+        raise scenario.source(scenario_id).refused(map(tests.with_advice_on_units, problems))
     logs = _judged_logs(scenario.system, cluster)
     load = compile_load(scenario, cluster, cluster.endpoints(scenario.system))
     for client in (client for part in load for client in part["clients"]):

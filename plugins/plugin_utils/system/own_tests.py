@@ -33,6 +33,7 @@ EXACTLY_ONCE = "everything acknowledged is there exactly once"
 MAX_PROMISED_OUTAGE_S = 120.0
 MAX_DIFFERENCES = 100
 MAX_PROMISED_LOSS_S = 600.0
+FIRST_UP = "in a twin, the first `testbed up` fills in the units"
 URL = re.compile(
     r"http://(?P<host>(?P<service>[\w.-]+)(:(?P<port>[0-9]{1,5}))?)(?P<path>[/?][!-~]*)?", re.ASCII
 )
@@ -278,6 +279,7 @@ class OwnTests(HandWritten):
 
     _source: Source = PrivateAttr(default_factory=lambda: Source("system.yml"))
     _is_untested: bool = PrivateAttr(default=False)
+    _has_open_units: bool = PrivateAttr(default=False)
 
     def require_load(self) -> None:
         """Raise InputError if the system has neither a load nor a client, as that of a twin may."""
@@ -286,7 +288,14 @@ class OwnTests(HandWritten):
                 "add a URL or a command that uses the system, such as `load: http://ADDRESS/`, "
                 "or a `client` with `workloads`"
             )
+            if self._has_open_units:
+                advice = f"{FIRST_UP} and proposes a load. Or {advice}"
             raise self.source.refused(Mistake("load", "is required but missing", advice=advice))
+
+    def with_advice_on_units(self, mistake: Mistake) -> Mistake:
+        """Return a mistake of a scenario; one in a fault's `unit` says so if `units` is not filled in yet."""
+        is_about_unit = mistake.key.rpartition(".")[2] == "unit"
+        return mistake.with_advice(FIRST_UP) if self._has_open_units and is_about_unit else mistake
 
     @property
     def source(self) -> Source:

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find the parts of a `system.yml` that can have no effect."""
+"""Find the parts of a `system.yml` that can have no effect, or not the intended one."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from ...module_utils.checks.http_request import ID_PLACEHOLDER
 from ...module_utils.mistake import Mistake
 from ...module_utils.workload import workload_class
 from ..inputs.validation import key_text, no_effect
+from . import counting_query
 from .actions import Action
 from .client_warnings import client_warnings
 from .clients import Client
@@ -22,6 +23,7 @@ from .reset_steps import ResetStep
 from .role_files import never_reads
 from .shell_syntax import shell_warning
 from .system_model import System
+from .url_request import intended_url
 
 TEMPLATE = re.compile(r"\{\{\s*[A-Za-z_].*?\}\}")
 # These keys are used only as variables of a host, which Ansible expands.
@@ -41,6 +43,8 @@ def system_warnings(system: System, data: dict[str, Any], role: Path) -> Iterato
     for name, load in system.named_loads.items():
         if load.request and not load.with_id and ID_PLACEHOLDER in f"{load.url} {load.body}":
             yield Mistake(load_key(name), f"{ID_PLACEHOLDER} is sent as it is written; add `with_id: true`")
+    yield from _urls_as_commands(system)
+    yield from _counting_checks(system)
     for key in () if system.units else system.exit_rules:
         yield no_effect(key, "only the exits of units are noticed, and there are none")
     if system.recovery_step_after and not system.recovery_step:
@@ -61,6 +65,19 @@ def system_warnings(system: System, data: dict[str, Any], role: Path) -> Iterato
         warnings = client_warnings(system.client, workloads, [*PROBES, *system.states, *of_actions])
         yield from (warning.under("client") for warning in warnings)
         yield from _of_client_options(system, system.client)
+
+
+def _urls_as_commands(system: System) -> Iterator[Mistake]:
+    for key, command in system.test_commands.items():
+        if isinstance(command.line, str) and (url := intended_url(command.line)):
+            request = url if command is system.load else f'{{http: "{url}"}}'
+            yield Mistake(key, f"is run as a command; for a request, write {request}")
+
+
+def _counting_checks(system: System) -> Iterator[Mistake]:
+    for rule, name, check in system.checks:
+        if check.sql and counting_query.always_returns_a_row(check.sql):
+            yield Mistake(f"{rule}.{name}.sql", f"always finds something, as {counting_query.ADVICE}")
 
 
 def shell_warnings(system: System) -> Iterator[Mistake]:

@@ -89,6 +89,7 @@ def read_system(name: str) -> System:
     system._containers = image_system.complete(system, folder, source)
     system._files, system._source = folder / "files", source
     system._is_untested = is_untested
+    system._has_open_units = data.get("units") == {}
     if problems := list(file_problems(system._files, system._named_files(), system._files_in_commands())):
         raise source.refused(problems)
     warnings += source.warnings

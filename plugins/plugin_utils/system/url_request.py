@@ -18,6 +18,24 @@ from ..inputs.forms import also_takes
 URL_ALONE = re.compile(r"\s*https?://\S*\s*", re.IGNORECASE)
 SET_BY_THE_TESTBED = ("connection", "content-length", "transfer-encoding")
 HOST = re.compile(r"[\w-]{1,63}(\.[\w-]{1,63})*\.?", re.ASCII)
+_WITHOUT_SCHEME = re.compile(
+    r"""
+    (   (\d{1,3}(\.\d{1,3}){3} | localhost) (:\d+)?
+      | [\w.-]+:\d+
+      | \w[\w.-]*\.(com|org|net|local|internal)
+      | \w[\w.-]*\.[a-z]{2,} (?=/)
+    ) ([/?]\S*)?
+    """,
+    re.ASCII | re.IGNORECASE | re.VERBOSE,
+)
+
+
+def intended_url(command: str) -> str:
+    """Return the URL that a command seems to be, with a scheme; empty if it may be a program."""
+    word = command.strip()
+    if URL_ALONE.fullmatch(word):
+        return word
+    return f"http://{word}" if _WITHOUT_SCHEME.fullmatch(word) else ""
 
 
 def checked_url(given: str) -> str:

@@ -161,6 +161,17 @@ def test_a_twin_needs_a_load_only_for_a_run_or_a_search():
             read_subject(subject, cluster, 1)
 
 
+@pytest.mark.parametrize("load", [None, "http://10.1.0.100/"])
+def test_a_run_before_the_first_up_says_what_that_fills_in(load):
+    with pytest.raises(InputError, match="the first `testbed up` fills in the units"):
+        fault(view({"twin": TWIN}, units={}, load=load), type="process", action="kill", nodes=[LB])
+
+
+def test_a_host_without_units_is_not_blamed_on_the_first_up_once_others_have_some():
+    with pytest.raises(InputError, match="allowed: unit or pattern$"):
+        fault(view({"twin": TWIN}), type="process", action="kill", nodes=[SPARE])
+
+
 def test_load_may_go_to_a_floating_address_or_to_the_second_address_of_a_node():
     nodes = [{"name": "a", "interfaces": {"eth0": "10.1.0.5", "eth1": "10.2.0.5"}}, {"name": "b"}]
     plan = plan_for(view({"twin": TWIN, "nodes": nodes, "node_count": 2}, units=[]), conditions=[])
