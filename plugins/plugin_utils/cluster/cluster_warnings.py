@@ -12,6 +12,7 @@ from ..inputs.fields import short_name
 from ..inputs.validation import no_effect, word
 from ..system.role_files import never_reads
 from .description import Cluster
+from .twin import LOGIN_PORT
 
 
 def cluster_warnings(cluster: Cluster, roles: Mapping[str, Path]) -> Iterator[Mistake]:
@@ -31,6 +32,10 @@ def cluster_warnings(cluster: Cluster, roles: Mapping[str, Path]) -> Iterator[Mi
     for key in sorted(cluster.image.given.keys() - {"release"}):  # observers use the release
         if all(key in node.image.given for node in nodes):
             yield no_effect(f"image.{key}", "every node has its own")
+    for i, host in enumerate(cluster.twin.downloads if cluster.twin else ()):
+        if host.endswith(f":{LOGIN_PORT}"):
+            warning = no_effect(f"twin.downloads[{i}]", "ssh cannot leave a twin")
+            yield warning.with_advice("clone over https, and list the host without a port")
     if latency and cluster.links and all(link.latency is not None for link in cluster.links):
         yield no_effect("network_latency", "every link has its own")
     elif latency and latency.min == latency.max:

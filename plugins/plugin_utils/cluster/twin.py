@@ -18,6 +18,7 @@ from .baremetal import Address
 from .subnet import Subnet
 
 MAX_NETWORKS = 8
+LOGIN_PORT = 22
 INVENTORY_OPTIONS = ("-i", "--inventory", "--inventory-file")
 # Other options of ansible-playbook that a twin cannot take, with the reason.
 REFUSED_ARGUMENTS = {
@@ -112,8 +113,8 @@ class Twin(Repository):
     reserved_addresses: list[Address] = Field(default=[])
     """Addresses that the testbed gives to no router, observer or node."""
     downloads: list[DownloadHost] = Field(default=[])
-    """The outside hosts that the playbooks may reach, by default on the ports 80 and 443. A playbook can also
-    write to them.
+    """The outside hosts that the playbooks may reach, by default on the ports 80 and 443. Only HTTP and TLS
+    pass, so git over ssh does not. A playbook can also write to them.
     """
 
 

@@ -10,6 +10,8 @@ from dataclasses import dataclass
 from ipaddress import IPv4Network, ip_address
 from urllib.parse import unquote, urlsplit
 
+from ..cluster.twin import LOGIN_PORT
+
 WEB_PORTS = {"http": 80, "https": 443}
 # mmdebstrap takes these if this machine has no sources of Debian's.
 DEFAULT_SOURCES = "http://deb.debian.org/debian http://security.debian.org/debian-security"
@@ -56,9 +58,9 @@ class DownloadRules:
 
     @property
     def ports(self) -> list[int]:
-        """The ports on which the proxy must listen."""
+        """The ports on which the proxy must listen. The relays of the logins keep theirs."""
         named = [int(rule.partition(":")[2]) for rule in self.allowed if ":" in rule]
-        return sorted({*WEB_PORTS.values(), *named, *(source.port for source in self.sources)})
+        return sorted({*WEB_PORTS.values(), *named, *(source.port for source in self.sources)} - {LOGIN_PORT})
 
     def is_package_file(self, host: str, port: int, path: str) -> bool:
         """Return whether a path names an index or a package of a source; nothing else of that host passes."""

@@ -245,6 +245,14 @@ def test_a_pipeline(stages, warned):
     assert [warning.key for warning in pipeline_file.unused_parts(whole)] == warned
 
 
+def test_a_download_on_the_port_of_ssh_is_accepted_with_a_warning():
+    twin = {"inventories": "hosts", "playbooks": "site.yml", "networks": [{"subnet": "10.1.0.0/24"}]}
+    twin["downloads"] = ["a.example.com:2222", "git.example.com:22"]
+    keys = {"testbed_id": "t", "subnet": "10.0.0.0/24", "applications": ["own"], "nodes": [{"name": "a"}]}
+    (warning,) = cluster_warnings(parse_cluster(keys | {"twin": twin}, "cluster.yml", {"own"}), {})
+    assert warning.key == "twin.downloads[1]" and "https" in str(warning)
+
+
 def shipped(*patterns):
     files = [[*ROOT.glob(pattern)] for pattern in patterns]
     assert all(files)

@@ -168,7 +168,7 @@ def test_a_run_before_the_first_up_says_what_that_fills_in(load):
 
 
 def test_a_host_without_units_is_not_blamed_on_the_first_up_once_others_have_some():
-    with pytest.raises(InputError, match="allowed: unit or pattern$"):
+    with pytest.raises(InputError, match=r"allowed: unit or pattern$"):
         fault(view({"twin": TWIN}), type="process", action="kill", nodes=[SPARE])
 
 

@@ -74,6 +74,10 @@ def test_only_listed_hosts_pass_and_never_an_original_one(host, port, passes):
     assert RULES.allows(host, port) == passes
 
 
+def test_the_proxy_leaves_the_port_of_the_logins_alone():
+    assert replace(RULES, allowed=["git.example.com:22", "a.example:8080"]).ports == [80, 443, 8080]
+
+
 def test_a_source_with_https_is_closed_if_it_is_an_original_host():
     hosts = ["mirror.example", "db.example.com"]
     rules = replace(RULES, sources=[AptSource("https", host, 443, "/") for host in hosts])
