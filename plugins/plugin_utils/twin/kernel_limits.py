@@ -18,6 +18,7 @@ MODULES = "load or remove kernel modules"
 SWAP = "have swap"
 KERNEL_FILES = "write to the kernel's files in /sys or /proc/sys"
 DEVICES = "use block devices"
+CONTAINERS = "run Docker or Podman"
 ACTIONS = {"modprobe": MODULES, "lvg": DEVICES, "lvol": DEVICES, "parted": DEVICES}
 """What a container cannot do, by the last part of an action's name."""
 SIGNS = {
@@ -28,6 +29,9 @@ SIGNS = {
         r"|(/sys/kernel/mm/.*(Directory nonexistent|No such file))"
     ),
     DEVICES: r"\blosetup: |failed to set ?up loop device",
+    CONTAINERS: (
+        r"(?i)(session key(ring)?|create keyring \S+|BPF_CGROUP_DEVICE\) failed): operation not permitted"
+    ),
 }
 """The same, by a pattern in a failed task's message or a failed unit's log."""
 

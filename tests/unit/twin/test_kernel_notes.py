@@ -59,6 +59,12 @@ def test_the_settings_are_a_note_of_a_run_and_a_remark_of_an_episode_but_change_
         ("copy", "Destination /sys/kernel/mm/transparent_hugepage not writable", kernel_limits.KERNEL_FILES),
         ("command", "sysctl: cannot stat /proc/sys/vm/swapiness: No such file or directory", ""),
         ("shell", "modprobe dummy; false\nnon-zero return code", ""),
+        ("command", "could not create session key: operation not permitted", kernel_limits.CONTAINERS),
+        ("command", "unable to join session keyring: Operation not permitted", kernel_limits.CONTAINERS),
+        ("", "crun: create keyring `4f2a`: Operation not permitted", kernel_limits.CONTAINERS),
+        ("", "bpf_prog_query(BPF_CGROUP_DEVICE) failed: operation not permitted", kernel_limits.CONTAINERS),
+        ("", "crun: create keyring `4f2a`: Disk quota exceeded", ""),
+        ("command", "docker: chown /data: operation not permitted", ""),
         ("copy", "/mnt/data: Read-only file system", ""),
     ],
 )
