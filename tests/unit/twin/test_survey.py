@@ -4,18 +4,13 @@
 
 from __future__ import annotations
 
-import tempfile
 from ipaddress import IPv4Address, IPv4Interface, IPv4Network
-from pathlib import Path
 
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import parse_cluster
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
-from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.inventory import SiteInventory
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey import (
-    addresses,
-    asking,
     files,
     packages,
     writing,
@@ -25,66 +20,23 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.hos
     describe_hosts,
     is_in_play,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.layout import Surroundings
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.networks import networks_around
-from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.obstacles import Installation
-from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.plays import Play, PlayReader
-from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.proposal import Survey, propose
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.plays import Play
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.variables import (
     UNKNOWN,
     Variables,
 )
+from ansible_collections.foundation.testbed.tests.support.surveys import (
+    TWO,
+    cluster_of,
+    cluster_text,
+    interfaces_of,
+    inventory_of,
+    proposed,
+    role,
+)
 from hypothesis import example, given
 from hypothesis import strategies as st
-
-TWO = {"a": {"ansible_host": "10.1.0.5"}, "b": {"ansible_host": "10.1.0.6"}}
-REDIRECTS = asking.module_redirects()
-
-
-def inventory_of(hosts, groups=None):
-    groups = groups or {"web": list(hosts)}
-    listing = {"all": {"children": list(groups)}, **{name: {"hosts": own} for name, own in groups.items()}}
-    return SiteInventory(listing, hosts)
-
-
-def proposed(hosts=TWO, tasks="[]", texts=(), groups=None, shared=(), per_group=None, **given):
-    """Return the proposal for the files in `texts`, whose site.yml by default runs `tasks` on all hosts."""
-    with tempfile.TemporaryDirectory() as folder:
-        for name, text in {"site.yml": f"- hosts: all\n  tasks: {tasks}\n", **dict(texts)}.items():
-            Path(folder, name).parent.mkdir(parents=True, exist_ok=True)
-            Path(folder, name).write_text(text)
-        repository = files.Files(Path(folder).resolve())
-        reader = PlayReader(repository, [])
-        reader.read_playbook(repository.folder / "site.yml")
-        all_texts = repository.texts_below(repository.folder).values()
-    inventory = inventory_of({name: dict(shared) | own for name, own in hosts.items()}, groups)
-    described = describe_hosts(inventory, reader.plays, secret_names=given.pop("secrets", ()))
-    hints = addresses.hints_in_vagrantfile(dict(texts).get("Vagrantfile", ""), hosts)
-    mentioned = {found for text in all_texts for found in addresses.addresses_in(text)}
-    installation = Installation(given.pop("version", "2.19.1"), {"ansible.posix"}, REDIRECTS)
-    around = Surroundings(hints, mentioned, given.pop("routes", ()), from_vagrant=set(hints.values()))
-    survey = Survey(list(described.values()), reader.plays, installation, around, 2**36, **given)
-    return propose(survey, per_group)
-
-
-def cluster_text(proposal):
-    return writing.cluster_text("site", "site1", {"inventories": ["hosts"], "playbooks": ["a.yml"]}, proposal)
-
-
-def cluster_of(*arguments, **options):
-    return yaml.safe_load(cluster_text(proposed(*arguments, **options)))
-
-
-def interfaces_of(*arguments, **options):
-    return {node["name"]: node["interfaces"] for node in cluster_of(*arguments, **options)["nodes"]}
-
-
-def role(**texts):
-    names = {"defaults": "defaults/main.yml", "template": "templates/a.j2", "tasks": "tasks/main.yml"}
-    return {
-        "site.yml": "- {hosts: all, roles: [r]}",
-        **{f"roles/r/{names[key]}": texts[key] for key in texts},
-    }
 
 
 @pytest.mark.parametrize(
@@ -292,7 +244,13 @@ def test_a_login_user_exists_unless_the_playbook_creates_it_first(playbook, shar
         ("[shell: 'curl https://sh.example.com | sh']", ["sh.example.com"]),
         ("[pip: name=flask]", ["pypi.org", "files.pythonhosted.org"]),
         ("[uri: {url: 'http://10.1.0.6/'}, uri: {url: 'http://localhost/'}, uri: {url: 'http://b/'}]", []),
-        ("[apt_repository: {repo: 'deb http://deb.debian.org/debian a b'}]", []),
+        ("[apt_repository: {repo: 'deb https://deb.debian.org/debian a b'}]", ["deb.debian.org"]),
+        (
+            "[copy: {dest: /etc/apt/sources.list, content: 'deb http://ftp.de.debian.org/debian a b'}]",
+            ["ftp.de.debian.org"],
+        ),
+        ("[copy: {dest: /etc/motd, content: 'See https://example.com/'}]", []),
+        ("[git: {repo: 'git@git.example.com:acme/shop.git'}]", []),
         ("[get_url: {url: 'https://a.{{ unknown }}/'}, debug: {msg: 'https://example.com'}]", []),
         ("[{get_url: {url: 'https://example.com'}, when: ansible_os_family == 'RedHat'}]", []),
     ],
@@ -321,6 +279,22 @@ def test_downloads_are_listed_but_not_allowed(tasks, expected):
         ({"texts": {"site.yml": "- {hosts: localhost, tasks: [service: {}]}"}}, "services of the controller"),
         ({"texts": {"site.yml": "- {hosts: all, vars_prompt: [name: release]}"}}, "Set release with -e"),
         ({"tasks": "[command: swapon -a]"}, "`provider: vm`"),
+        ({"tasks": "[dnf: {}]"}, "Set image.from"),
+        ({"tasks": "[apt_repository: {repo: 'ppa:a/b'}]"}, "Set image.from"),
+        ({"tasks": "[apt_repository: {repo: 'deb http://deb.debian.org/debian a b'}]"}, "Debian's mirror"),
+        (
+            {
+                "tasks": "[template: {src: a.j2, dest: /etc/apt/sources.list}]",
+                "texts": {"templates/a.j2": "deb http://security.debian.org/debian-security a b"},
+            },
+            "Debian's mirror security.debian.org",
+        ),
+        ({"tasks": "[git: repo=git@git.example.com:acme/shop.git]"}, "git.example.com (site.yml:2) over ssh"),
+        ({"tasks": "[git: {repo: 'ssh://git@git.example.com:7999/a'}]"}, "git.example.com (site.yml:2) over"),
+        ({"tasks": "[git: {repo: 'git.example.com:acme/shop.git'}]"}, "git.example.com (site.yml:2) over"),
+        ({"tasks": "[pip: {name: 'git+ssh://git@git.example.com/a'}]"}, "git.example.com (site.yml:2) over"),
+        ({"tasks": "[command: 'git clone git://git.example.com/a']"}, "git.example.com (site.yml:2) over"),
+        ({"tasks": "[command: 'git clone git@gitlab:a.git']"}, "gitlab (site.yml:2) over"),
         ({"shared": {"ansible_python_interpreter": "/usr/bin/python2"}}, "python2, which Debian 12 lacks"),
         ({"shared": {"ansible_connection": "winrm"}}, "remove a and b from its nodes"),
         ({"texts": role(template="server 10.1.0.77")}, "mention 10.1.0.77, which no node has"),
@@ -328,7 +302,7 @@ def test_downloads_are_listed_but_not_allowed(tasks, expected):
         ({"hosts": {f"h{number}": {} for number in range(200)}}, "--hosts-per-group"),
         ({"texts": {"site.yml": "- {hosts: all, vars_files: [my.yml]}"}}, "no my.yml (site.yml:1)"),
         ({"tasks": "[include_tasks: a.yaml]", "texts": {"a.yml": "[]"}}, "no a.yaml (site.yml:2)"),
-        ({"tasks": "[expect: {}]"}, "add `image: {packages: [python3-pexpect]}`"),
+        ({"tasks": "[expect: {}]"}, "add `packages: [python3-pexpect]` under `image`"),
         ({"tasks": "[{expect: {}, failed_when: a.rc > 1}]"}, "need python3-pexpect"),
         ({"tasks": "[ufw: {}, apt: {name: ufw}]"}, "need ufw (site.yml:2)"),
         ({"tasks": "[service: {name: rsyslog.service}]"}, "need rsyslog (site.yml:2)"),
@@ -353,6 +327,10 @@ def test_what_will_not_work_is_said_beforehand(options, words):
     "options",
     [
         {"tasks": "[sysctl: {}, apt: {}, command: swapoff -a]"},
+        {"tasks": "[apt: name=git, git: repo=git@b:a.git, git: repo=ssh://10.1.0.6/a, git: repo=/srv/a.git]"},
+        {"tasks": "[command: git config user.email me@example.com, command: 'git show HEAD:a.txt']"},
+        {"tasks": "[command: docker --version, service: {name: docker, state: stopped}]"},
+        {"tasks": "[{command: docker build ., delegate_to: localhost}, debug: {msg: docker run it}]"},
         {"tasks": "[include: a.yml]", "texts": {"a.yml": "[]"}, "version": "2.15.13"},
         {"tasks": "[{block: [yum: {}], when: \"ansible_facts['os_family'] == 'RedHat'\"}]"},
         {"tasks": "[include_tasks: '{{ ansible_os_family }}.yml']", "texts": {"RedHat.yml": "- yum: {}"}},
@@ -386,6 +364,25 @@ def test_what_will_work_or_is_never_run_gets_no_warning(options):
     assert proposed(**options).warnings == []
 
 
+@pytest.mark.parametrize(
+    "options",
+    [
+        {"tasks": "[apt: name=docker.io, command: docker run -d nginx]"},
+        {"tasks": "[shell: cd /srv && docker compose -f a.yml up -d]"},
+        {"tasks": "[command: {argv: [/usr/bin/docker-compose, up]}]"},
+        {"tasks": "[community.docker.docker_compose_v2: {}]"},
+        {"tasks": "[containers.podman.podman_container: {}]"},
+        {"tasks": "[systemd: {name: docker.service, state: started}]"},
+        {"texts": role(template="[Service]\nExecStart=/usr/bin/podman run --rm nginx")},
+        {"texts": role(template="[Container]\nImage=nginx")},
+    ],
+)
+def test_a_site_that_runs_containers_is_told_to_use_virtual_machines(options):
+    proposal = proposed(**options)
+    (warning,) = (warning for warning in proposal.warnings if "Docker or Podman" in warning)
+    assert "`provider: vm`" in warning and "\n# provider: vm" in cluster_text(proposal)
+
+
 def test_a_package_that_another_one_provides_counts_as_available():
     listing = "Package: exim4\nProvides: mail-transport-agent, default-mta (= 4)\nBreaks: exim\n"
     assert packages.parse_names(listing) == {"exim4", "mail-transport-agent", "default-mta"}
@@ -416,8 +413,9 @@ def test_no_value_of_a_vault_is_written_or_said():
     ],
 )
 def test_the_load_stays_open_unless_it_is_given_and_a_url_gets_both_kinds_of_connections(given, expected):
-    system = writing.system_text("site", given, proposed(texts=role(tasks="- apt: {name: nginx}")))
+    system = writing.system_text("site", given)
     assert yaml.safe_load(system).get("load") == expected
+    assert "10.1.0." not in system.replace(given or "no load", "")
     assert "\nunits: {} # the first `testbed up` fills in what the playbooks have started\n" in system
 
 

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 import yaml
@@ -21,7 +21,8 @@ from ...cluster.description import parse_cluster
 from ...cluster.twin import Repository
 from ...inputs.validation import InputError
 from ...twin.survey.asking import roles_path
-from ...twin.survey.request import TwinRequest, inventory_paths, program_path, project_folder
+from ...twin.survey.files import Files
+from ...twin.survey.request import TwinRequest, extra_variables, inventory_paths, program_path, project_folder
 from ...twin.survey.writing import flow_list, load_line, scalar
 from ...twin.units_key import managed_lines
 from ...users_ansible.installation import find_ansible
@@ -76,6 +77,7 @@ def new_attached(
     if any(os.path.lexists(roles / name) for roles in roles_path(ansible)):
         raise InputError(Mistake("name", given=f"{name!r}, as a role of yours", allowed="a new name"))
     inventories = inventory_paths(request.inventories, ansible, here)
+    _refuse_bombs(Files(folder), inventories, request.arguments)
     cluster, warnings = place_cluster(name, here, ansible, inventories, request.arguments)
     repository = Repository(
         folder=os.path.relpath(folder.resolve(), (here / cluster).resolve().parent),
@@ -110,6 +112,12 @@ def new_attached(
         say(line)
     say(NEXT.format(name=name, option=option))
     return {}
+
+
+def _refuse_bombs(files: Files, inventories: Sequence[str], arguments: Sequence[str]) -> None:
+    files.bombs.check_inventories(inventories)
+    files.bombs.check_folders(files.folder)
+    extra_variables(arguments, files)  # reading them checks them
 
 
 def _option_problems(request: TwinRequest) -> Iterator[Mistake]:

@@ -22,13 +22,11 @@ from ...inputs.arguments import LOGIN_PROMPT_OPTIONS
 from ...inputs.validation import InputError
 from ...twin.inventory import SiteInventory, read_inventory
 from ...twin.survey import asking, writing
-from ...twin.survey.addresses import addresses_in, hints_in_hosts_files, hints_in_vagrantfile
 from ...twin.survey.files import MAX_FILES, Files
-from ...twin.survey.hosts import Host, describe_hosts
-from ...twin.survey.layout import Surroundings
+from ...twin.survey.hosts import describe_hosts
 from ...twin.survey.obstacles import Installation
 from ...twin.survey.packages import available_packages
-from ...twin.survey.plays import Play, PlayReader
+from ...twin.survey.plays import PlayReader
 from ...twin.survey.proposal import Survey, propose
 from ...twin.survey.request import (
     TwinRequest,
@@ -39,6 +37,8 @@ from ...twin.survey.request import (
     program_path,
     project_folder,
 )
+from ...twin.survey.surroundings import find_surroundings
+from ...twin.survey.trial_hosts import named_distributions, read_vagrantfiles
 from ...users_ansible.installation import AnsibleFailed, UsersAnsible, find_ansible
 from ...users_ansible.vault import (
     VaultPassword,
@@ -111,7 +111,7 @@ def plan_twin(name: str, request: TwinRequest, here: Path) -> NewTwin:
     }
     texts = {
         cluster: writing.cluster_text(name, testbed_id, how_to_run, proposal),
-        f"roles/{name}/system.yml": writing.system_text(name, request.load, proposal),
+        f"roles/{name}/system.yml": writing.system_text(name, request.load),
         f"scenarios/{name}_killed.yml": writing.scenario_text(name, proposal),
     }
     parse_cluster(yaml.safe_load(texts[cluster]), f"the proposed {cluster}", {name}, here)
@@ -146,22 +146,27 @@ def _survey(
         "--",
         *playbooks,
     ]
+    files.bombs.check_inventories(inventories)
+    files.bombs.check_folders((folder / playbooks[0]).parent)
+    extra = extra_variables(arguments, files)
+    vagrantfiles = read_vagrantfiles(files)
+    distributions = named_distributions(files, vagrantfiles)
+    release = distributions.release
     with ansible.private_folder() as private, ThreadPoolExecutor() as pool:
+        packages = pool.submit(available_packages, release)
+        collections = asking.installed_collections(ansible, [(folder / one).parent for one in playbooks])
+        # The reader refuses YAML bombs, so it goes before the commands in which Ansible would expand them.
+        collections_path = list(dict.fromkeys((collections or {}).values()))
+        reader = PlayReader(files, asking.roles_path(ansible), collections_path, release)
+        for playbook in playbooks:
+            reader.read_named(playbook, folder)
         vault = vault_environment(passwords, private, private)
-        packages = pool.submit(available_packages)
         syntax = pool.submit(asking.check_syntax, ansible, checked, vault)
-        listing = pool.submit(
-            asking.installed_collections, ansible, [(folder / one).parent for one in playbooks]
-        )
         inventory = _read_hosts(ansible, inventories, passwords, playbooks[0])
         secrets = asking.secret_names(ansible, [*inventories, playbooks[0]], inventory, vault)
         syntax_errors = syntax.result()
-        collections = listing.result()
 
-    reader = PlayReader(files, asking.roles_path(ansible), list(dict.fromkeys((collections or {}).values())))
-    for playbook in playbooks:
-        reader.read_playbook(folder / playbook)
-    hosts = list(describe_hosts(inventory, reader.plays, extra_variables(arguments, files), secrets).values())
+    hosts = list(describe_hosts(inventory, reader.plays, extra, secrets, release).values())
     texts = files.texts_below(folder)
     installation = Installation(
         ansible.version,
@@ -175,8 +180,9 @@ def _survey(
         hosts,
         reader.plays,
         installation,
-        _surroundings(hosts, reader.plays, files, texts, number),
+        find_surroundings(hosts, reader.plays, texts, vagrantfiles, _routes(), number),
         memory_bytes=os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES"),
+        distributions=distributions,
         default_user=users[-1],
         default_python=ansible.settings.get("INTERPRETER_PYTHON", ""),
         packages=packages.result(),
@@ -200,23 +206,6 @@ def _read_hosts(
             raise
         advice = "For a vault, end the command with `-- --vault-password-file FILE` or `-- --ask-vault-pass`."
         raise InputError([*error.mistakes, advice]) from None
-
-
-def _surroundings(
-    hosts: Sequence[Host], plays: Sequence[Play], files: Files, texts: Mapping[str, str], number: int
-) -> Surroundings:
-    vagrantfiles = [text for name, text in texts.items() if Path(name).name == "Vagrantfile"]
-    vagrantfiles.append(files.text(files.folder.parent / "Vagrantfile"))
-    installed = {text for play in plays for text in play.texts.values()}
-    lines = (
-        str(task.arguments.get(key, "")) for play in plays for task in play.tasks for key in ("line", "block")
-    )
-    hints = hints_in_hosts_files([*sorted(installed), *lines])
-    for text in vagrantfiles:
-        hints = hints_in_vagrantfile(text, [host.name for host in hosts]) | hints
-    mentioned = {found for text in (*texts.values(), *vagrantfiles) for found in addresses_in(text)}
-    from_vagrant = {found.ip for text in vagrantfiles for found in addresses_in(text)}
-    return Surroundings(hints, mentioned, _routes(), number, from_vagrant)
 
 
 def _routes() -> list[IPv4Network]:

@@ -1,13 +1,13 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find the addresses of a site's hosts, its floating addresses and its routers. Pure."""
+"""Find the addresses of a site's hosts and of its routers. Pure."""
 
 from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
 from ipaddress import IPv4Address, IPv4Interface
 
 from ....module_utils.lab.site_node import OUTSIDE_ADDRESS
@@ -26,15 +26,6 @@ FOREIGN_WORDS = {
 }  # fmt: skip
 _ADDRESS = re.compile(r"(?<![\w.])(\d{1,3}(?:\.\d{1,3}){3})(?:/(\d{1,2})\b)?(?!\w|\.\d)")
 _ADDRESS_NAME = re.compile(r"ip|addr|host", re.IGNORECASE)
-_FLOATING_NAME = re.compile(
-    r"(?<![a-z])(vips?|floating|(virtual|shared|failover)_?(ip|addr)\w*|(keepalived|vrrp)_(ip|addr)\w*)(?![a-z])",
-    re.IGNORECASE,
-)
-_NOT_FLOATING_WORDS = {"mask", "netmask", "broadcast", "gateway", "peer", "peers", "src", "real", "subnet"}
-_FLOATING_TEXT = re.compile(
-    r"virtual_ipaddress\w*\s*\{((?:\{\{[^}]*\}\}|\{%[^}]*%\}|[^{}]){1,2000})\}"
-    r"|IPaddr2?\b.{0,200}?\bip=[\"']?((?:\{\{[^}]*\}\}|[\d.])+)"
-)
 _GATEWAY_NAME = re.compile(r"(?<![a-z])(gateway4?|gw)(?![a-z])", re.IGNORECASE)
 _HOSTS_LINE = re.compile(r"^\W{0,20}(?:line\W+)?(\d[\d.]{6,14})[ \t]+([\w. \t-]+)", re.MULTILINE)
 _DNS_NAME = re.compile(r"(?![\d.]+$)\w[\w.-]{0,252}")
@@ -46,6 +37,23 @@ class OwnAddress:
 
     address: IPv4Address
     variable: str = ""
+    is_guess: bool = False
+    """Whether it may be another machine's, or that of another environment."""
+    is_from_vagrant: bool = False
+
+
+@dataclass(frozen=True)
+class Hint:
+    """The addresses that a file gives a name, in the order of its interfaces; /32 if it has no netmask."""
+
+    name: str
+    addresses: Sequence[IPv4Interface]
+    is_from_vagrant: bool = False
+
+    @property
+    def ips(self) -> list[IPv4Address]:
+        """The addresses without their netmasks."""
+        return [address.ip for address in self.addresses]
 
 
 def addresses_in(text: str) -> Iterator[IPv4Interface]:
@@ -83,32 +91,6 @@ def aliases_of(hosts: Sequence[Host]) -> dict[str, list[str]]:
     }
 
 
-def floating_addresses(hosts: Sequence[Host], kinds: Mapping[Host, Host]) -> dict[str, list[IPv4Address]]:
-    """Return for each host the floating addresses in its variables and in its settings of a cluster."""
-    logins = {as_address(login_target(host)) for host in hosts}
-    blocks = {
-        kind: [block or address for text in kind.texts.values() for block, address in _floating_parts(text)]
-        for kind in set(kinds.values())
-    }
-    floating = {}
-    for host in hosts:
-        texts = [
-            text
-            for path, text in host.variables.leaves(_FLOATING_NAME)
-            if not words_of(path) & _NOT_FLOATING_WORDS
-        ]
-        for block in blocks[kinds[host]]:
-            texts += host.variables.render(block).splitlines()
-        first_words = (text.split()[0] for text in texts if text.strip())
-        found = (as_address(word) for word in first_words)
-        floating[host.name] = list(dict.fromkeys(one for one in found if one and one not in logins))
-    return floating
-
-
-def _floating_parts(text: str) -> list[tuple[str, str]]:
-    return _FLOATING_TEXT.findall(text) if "virtual_ipaddress" in text or "IPaddr" in text else []
-
-
 def gateways_of(hosts: Sequence[Host]) -> list[IPv4Address]:
     """Return the addresses in variables that are named like a router."""
     texts = (text for host in hosts for _path, text in host.variables.leaves(_GATEWAY_NAME))
@@ -116,9 +98,9 @@ def gateways_of(hosts: Sequence[Host]) -> list[IPv4Address]:
 
 
 def own_addresses(
-    hosts: Sequence[Host], hints: Mapping[str, IPv4Address], floating: Iterable[IPv4Address] = ()
+    hosts: Sequence[Host], hints: Sequence[Hint], floating: Iterable[IPv4Address] = ()
 ) -> dict[str, list[OwnAddress]]:
-    """Return each host's addresses: that of its login, and those in its variables, or else a hint's.
+    """Return each host's addresses: that of its login, those in its variables, and those of a hint.
 
     No address goes to two hosts. Hosts that share their login's address are behind a port forwarding.
     """
@@ -130,10 +112,10 @@ def own_addresses(
     }
     taken = {*logins.values(), *floating}
 
-    def give(name: str, address: IPv4Address | None, variable: str = "") -> None:
+    def give(name: str, address: IPv4Address | None, variable: str = "", is_guess: bool = False) -> None:
         if address and address not in taken:
             taken.add(address)
-            own[name].append(OwnAddress(address, variable))
+            own[name].append(OwnAddress(address, variable, is_guess))
 
     for host in hosts:
         give(host.name, as_address(host.name))
@@ -145,12 +127,34 @@ def own_addresses(
             words = words_of(path)
             is_named_as_own = words & OWN_WORDS or words <= ADDRESS_WORDS
             if uses[path, address] == 1 and (holders[path] > 1 or is_named_as_own):
-                give(name, address, path)
+                give(name, address, path, is_guess=not is_named_as_own)
+    name_uses = Counter(name for host in hosts for name in names_of(host))
     for host in hosts:
-        if not own[host.name]:
-            names = (host.name, login_target(host), host.name.partition(".")[0])
-            give(host.name, next((hints[name] for name in names if name in hints), None))
+        names = [name for name in names_of(host) if name == host.name or name_uses[name] == 1]
+        of_host = [hint for name in names for hint in hints if hint.name == name]
+        own[host.name] = _with_hint(own[host.name], of_host, taken)
+        taken.update(known.address for known in own[host.name])
     return own
+
+
+def _with_hint(known: list[OwnAddress], hints: Sequence[Hint], taken: Collection[object]) -> list[OwnAddress]:
+    """Return a host's addresses with those of the fullest hint that agrees with them."""
+    by_address = {own.address: own for own in known}
+    agreeing = [hint for hint in hints if not known or by_address.keys() & set(hint.ips)]
+    if not agreeing:
+        return known
+    hint = max(agreeing, key=lambda candidate: len(candidate.addresses))
+    is_disputed = any(not set(other.ips) <= set(hint.ips) for other in agreeing)
+    is_from_vagrant = any(other.is_from_vagrant and other.ips == hint.ips for other in agreeing)
+    addresses = []
+    for address in dict.fromkeys(hint.ips):
+        if address in by_address:
+            addresses.append(
+                replace(by_address.pop(address), is_guess=False, is_from_vagrant=is_from_vagrant)
+            )
+        elif address not in taken:
+            addresses.append(OwnAddress(address, is_guess=is_disputed, is_from_vagrant=is_from_vagrant))
+    return [*addresses, *by_address.values()]
 
 
 def _address_variables(host: Host) -> Iterator[tuple[str, IPv4Address]]:
@@ -161,26 +165,17 @@ def _address_variables(host: Host) -> Iterator[tuple[str, IPv4Address]]:
             yield path, address
 
 
-def hints_in_hosts_files(texts: Iterable[str]) -> dict[str, IPv4Address]:
-    """Return the addresses of names in lines like those of /etc/hosts."""
-    hints: dict[str, IPv4Address] = {}
+def hints_in_hosts_files(texts: Iterable[str]) -> Iterator[Hint]:
+    """Yield the addresses of names in lines like those of /etc/hosts."""
     for text in texts:
         for first, names in _HOSTS_LINE.findall(text):
             if address := as_address(first):
-                hints = dict.fromkeys(names.split(), address) | hints
-    return hints
+                yield from (Hint(name, [IPv4Interface(address)]) for name in names.split())
 
 
-def hints_in_vagrantfile(text: str, names: Iterable[str]) -> dict[str, IPv4Address]:
-    """Return for each host the address in its line of a Vagrantfile, or else the next before another host."""
-    wanted = set(names)
-    hints: dict[str, IPv4Address] = {}
-    current = ""
-    for line in text.splitlines():
-        code = line.partition("# ")[0] if not line.lstrip().startswith("#") else ""
-        named = [word for word in re.findall(r"""["':]([\w.-]+)""", code) if word in wanted]
-        if named or ".define" in code:
-            current = named[0] if named else ""
-        if current and (found := next(addresses_in(code), None)):
-            hints.setdefault(current, found.ip)
-    return hints
+def names_of(host: Host) -> list[str]:
+    """Return the names under which a Vagrantfile or /etc/hosts may list a host."""
+    names = [name for name in (host.name, login_target(host)) if _DNS_NAME.fullmatch(name)]
+    if host.name in names:
+        names.append(host.name.partition(".")[0])
+    return [name for name in dict.fromkeys(names) if name != "localhost"]

@@ -13,6 +13,7 @@ from typing import Any
 import yaml
 
 from .variables import UNKNOWN
+from .yaml_bombs import BombCheck
 
 MAX_FILE_BYTES = 2**19
 MAX_FILES = 5000
@@ -51,6 +52,7 @@ class Files:
     def __init__(self, folder: Path):
         self.folder = folder
         self.is_cut_short = False
+        self.bombs = BombCheck(folder)
         self._texts: dict[Path, str] = {}
         self._data: dict[Path, Any] = {}
         self._bytes_read = 0
@@ -72,8 +74,12 @@ class Files:
         return self._texts[path]
 
     def data(self, path: Path) -> Any:
-        """Return the content of a YAML file; None if it is broken, which Ansible's syntax check reports."""
+        """Return the content of a YAML file; raises InputError for a bomb.
+
+        A broken file is None, and Ansible's syntax check reports it.
+        """
         if path not in self._data:
+            self.bombs.check_file(path)
             try:
                 self._data[path] = yaml.load(self.text(path), _Loader)
             except (yaml.YAMLError, ValueError, RecursionError):

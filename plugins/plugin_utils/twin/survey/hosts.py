@@ -13,6 +13,7 @@ from typing import Any
 
 from ..inventory import SiteInventory
 from .plays import Play, Task
+from .releases import DEFAULT_RELEASE, Release
 from .variables import UNKNOWN, Variables, leaves
 
 IMPLICIT_GROUPS = ("all", "ungrouped")
@@ -65,6 +66,7 @@ def describe_hosts(
     plays: Sequence[Play],
     extra: Mapping[str, Any] | None = None,
     secret_names: Collection[str] = (),
+    release: Release = DEFAULT_RELEASE,
 ) -> dict[str, Host]:
     """Return all hosts. `extra` has the variables of `-e`, and `secret_names` those that a vault sets."""
     groups = {group: inventory.members(group) for group in inventory.listing if group != "_meta"}
@@ -81,6 +83,7 @@ def describe_hosts(
             written |= layer
         written |= overriding
         special = {
+            **release.facts,
             "inventory_hostname": name,
             "inventory_hostname_short": name.partition(".")[0],
             "group_names": own_groups,

@@ -6,15 +6,17 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass
-from ipaddress import IPv4Address, IPv4Interface, IPv4Network
+from dataclasses import dataclass, replace
+from enum import Enum
+from ipaddress import IPv4Address, IPv4Interface, IPv4Network, IPv6Address
 from itertools import chain
 from typing import NamedTuple
 
 from ...cluster.twin import MAX_NETWORKS
 from ..logins import CLEARED_VARIABLES
 from . import interfaces
-from .addresses import OwnAddress, addresses_in, floating_addresses, gateways_of, login_target, own_addresses
+from .addresses import OwnAddress, addresses_in, as_address, gateways_of, login_target, own_addresses
+from .floating import Instance, Placement, as_ipv6, floating_of, instances_of, sources_of
 from .hosts import Host, one_of_each_kind
 from .interfaces import Evidence, Use
 from .networks import (
@@ -26,7 +28,8 @@ from .networks import (
     networks_around,
     other_router,
 )
-from .variables import leaves
+from .surroundings import Surroundings
+from .variables import UNKNOWN, leaves
 
 LAB_SPARE_ADDRESSES = 4
 MAX_COMPARED = 20
@@ -35,11 +38,26 @@ VAGRANTS_OWN = ("eth0", "enp0s3")
 """Vagrant keeps a machine's first interface for itself, and gives the Vagrantfile's address to the next."""
 
 
+class Doubt(Enum):
+    """What the user should check about an interface, in the words of its mark in `cluster.yml`."""
+
+    MADE_UP = "made up"
+    ADDRESS = "guessed address"
+    NAME = "guessed name"
+
+
+class Interface(NamedTuple):
+    """An interface of a host in the twin."""
+
+    address: IPv4Address
+    doubts: Sequence[Doubt] = ()
+
+
 @dataclass(frozen=True)
 class Layout:
     """The addresses of a twin. `networks` has each router's address, unless that is the first free one."""
 
-    interfaces: Mapping[str, Mapping[str, IPv4Address]]
+    interfaces: Mapping[str, Mapping[str, Interface]]
     networks: Mapping[IPv4Network, IPv4Address | None]
     floating: Sequence[IPv4Address]
     reserved: Sequence[IPv4Address]
@@ -48,22 +66,14 @@ class Layout:
     missing: Sequence[IPv4Address]
     """The addresses in the networks that the playbooks use, and that nothing in the twin has."""
     lab_subnet: IPv4Network
+    ipv6: Sequence[IPv6Address] = ()
+    """The logins and floating addresses that the twin lacks, as it has only IPv4."""
 
-
-@dataclass(frozen=True)
-class Surroundings:
-    """What is known of a site's addresses besides its hosts' variables."""
-
-    hints: Mapping[str, IPv4Address]
-    """Addresses by name, as from a Vagrantfile."""
-    mentioned: Collection[IPv4Interface]
-    """All addresses and networks in the repository."""
-    routes: Collection[IPv4Network] = ()
-    """The networks of this machine."""
-    number: int = 0
-    """Selects the subnets that are made up."""
-    from_vagrant: Collection[IPv4Address] = ()
-    """The addresses in a Vagrantfile."""
+    @property
+    def addresses(self) -> set[IPv4Address]:
+        """The addresses of the hosts, and the floating ones."""
+        own = (interface.address for host in self.interfaces.values() for interface in host.values())
+        return {*own, *self.floating}
 
 
 class NetworkRank(NamedTuple):
@@ -77,7 +87,10 @@ def lay_out(hosts: Sequence[Host], left_out: Sequence[Host], around: Surrounding
     """Return the addresses of a twin of `hosts`; the inventory's hosts that are `left_out` keep theirs."""
     everyone = [*hosts, *left_out[:MAX_COMPARED]]
     kinds = one_of_each_kind(everyone)
-    floating_by_host = floating_addresses(everyone, kinds)
+    instances = {kind: list(instances_of(kind)) for kind in set(kinds.values())}
+    placements = {host: list(floating_of(host, instances[kinds[host]])) for host in everyone}
+    logins = {as_address(login_target(host)) for host in everyone}
+    floating_by_host = {host.name: _floating_addresses(placements[host], logins) for host in everyone}
     all_floating = set(chain.from_iterable(floating_by_host.values()))
     floating = list(dict.fromkeys(chain.from_iterable(floating_by_host[host.name] for host in hosts)))
     by_host = own_addresses(everyone, around.hints, all_floating)
@@ -106,13 +119,19 @@ def lay_out(hosts: Sequence[Host], left_out: Sequence[Host], around: Surrounding
         )
     )
 
-    uses = _interface_uses(hosts, kinds)
-    site_uses = list(dict.fromkeys(chain.from_iterable(uses[host] for host in hosts)))
+    uses = _interface_uses(hosts, kinds, instances, placements)
+    site_uses = list(dict.fromkeys(use for host in hosts for use in uses[host] if use.name != UNKNOWN))
     named = {}
     for host in hosts:
         addresses = plan.complete(by_host[host.name], floating_by_host[host.name])
         named[host.name] = plan.name(addresses, uses[host], site_uses)
-    return plan.finish(named, gateways_of(hosts), {one.ip for one in used if one.network.prefixlen == 32})
+    needed = {*known, *(one.ip for one in used if one.network.prefixlen == 32)}
+    return replace(plan.finish(named, gateways_of(hosts), needed), ipv6=_ipv6_addresses(hosts, placements))
+
+
+def _floating_addresses(placements: Sequence[Placement], logins: Collection[object]) -> list[IPv4Address]:
+    addresses = (placement.address for placement in placements)
+    return list(dict.fromkeys(address for address in addresses if address and address not in logins))
 
 
 class _Plan:
@@ -160,24 +179,35 @@ class _Plan:
         return list(by_network.values())
 
     def name(
-        self, addresses: Sequence[OwnAddress], uses: Sequence[Use], site_uses: Sequence[Use]
-    ) -> dict[str, IPv4Address]:
+        self, addresses: Sequence[OwnAddress], all_uses: Sequence[Use], site_uses: Sequence[Use]
+    ) -> dict[str, Interface]:
         """Return a host's interfaces. One that its facts or variables need gets a network if it has none."""
-        of_floating = {self.network_of(address) for address in self._floating}
-        beside_floating = [own for own in addresses if self.network_of(own.address) in of_floating]
+        uses = [use for use in all_uses if use.name != UNKNOWN]
         has_enough_names = len({use.name for use in uses}) >= len(addresses)
         chosen_uses = uses if has_enough_names else [*uses, *site_uses]
-        if any(own.address in self._around.from_vagrant for own in addresses):
+        if any(own.is_from_vagrant for own in addresses):
             chosen_uses = [use for use in chosen_uses if use.name not in VAGRANTS_OWN] or chosen_uses
-        names = interfaces.name_interfaces(addresses, chosen_uses, beside_floating)
-        named = {name: own.address for name, own in zip(names, addresses, strict=True)}
+        networks = [self.network_of(own.address) for own in addresses]
+        namings = interfaces.name_interfaces(addresses, chosen_uses, networks, self._floating)
+        needs_unknown_name = len(uses) < len(all_uses)
+        named = {}
+        for own, naming in zip(addresses, namings, strict=True):
+            doubts = []
+            if own.address in self._invented:
+                doubts.append(Doubt.MADE_UP)
+            if own.is_guess:
+                doubts.append(Doubt.ADDRESS)
+            is_default = all(use.name != naming.name for use in uses)
+            if (naming.is_guess and uses) or (needs_unknown_name and is_default):
+                doubts.append(Doubt.NAME)
+            named[naming.name] = Interface(own.address, doubts)
         for name in interfaces.ranked_names([use for use in uses if use.evidence > Evidence.TEXT]):
             if name not in named and name not in self._spare_by_name and len(self.networks) < MAX_NETWORKS:
                 self._spare_by_name[name] = self.spare_network(0)
                 self.networks.append(self._spare_by_name[name])
             needs_address = name not in named and name in self._spare_by_name
             if needs_address and (address := self._invent(self._spare_by_name[name])):
-                named[name] = address
+                named[name] = Interface(address, [Doubt.MADE_UP])
         return named
 
     def _invent(self, network: IPv4Network) -> IPv4Address | None:
@@ -192,14 +222,14 @@ class _Plan:
 
     def finish(
         self,
-        named: Mapping[str, Mapping[str, IPv4Address]],
+        named: Mapping[str, Mapping[str, Interface]],
         gateways: Sequence[IPv4Address],
         used: Collection[IPv4Address],
     ) -> Layout:
         """Return the layout with these interfaces; `used` has the addresses that the playbooks mention."""
         claimed = set(self._floating)
         for of_host in named.values():
-            claimed.update(of_host.values())
+            claimed.update(interface.address for interface in of_host.values())
         routers = {}
         for network in self.networks:
             named_routers = (one for one in gateways if is_usable(one, network) and one not in claimed)
@@ -241,11 +271,29 @@ def _likeliest_network(
     return networks_around([smallest[1]], mentioned, host_count)[0]
 
 
-def _interface_uses(hosts: Sequence[Host], kinds: Mapping[Host, Host]) -> dict[Host, list[Use]]:
-    chosen_kinds = {kinds[host] for host in hosts}
-    in_texts = {kind: interfaces.uses_in_texts(kind) for kind in chosen_kinds}
-    lines = {kind: interfaces.vrrp_lines(kind) for kind in chosen_kinds}
-    return {
-        host: [*interfaces.uses_in_variables(host, lines[kinds[host]]), *in_texts[kinds[host]]]
-        for host in hosts
-    }
+def _interface_uses(
+    hosts: Sequence[Host],
+    kinds: Mapping[Host, Host],
+    instances: Mapping[Host, Sequence[Instance]],
+    placements: Mapping[Host, Sequence[Placement]],
+) -> dict[Host, list[Use]]:
+    in_texts = {kind: interfaces.uses_in_texts(kind) for kind in {kinds[host] for host in hosts}}
+    uses = {}
+    for host in hosts:
+        own_instances = instances[kinds[host]]
+        own_placements = [*placements[host], *sources_of(host, own_instances)]
+        uses[host] = [
+            *interfaces.uses_of_instances(host, own_instances, own_placements),
+            *interfaces.uses_in_variables(host),
+            *in_texts[kinds[host]],
+        ]
+    return uses
+
+
+def _ipv6_addresses(
+    hosts: Sequence[Host], placements: Mapping[Host, Sequence[Placement]]
+) -> list[IPv6Address]:
+    """Return the logins and the floating addresses that are IPv6."""
+    texts = [login_target(host) for host in hosts]
+    texts += [placement.text for host in hosts for placement in placements[host]]
+    return list(dict.fromkeys(filter(None, map(as_ipv6, texts))))

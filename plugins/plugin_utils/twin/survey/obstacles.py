@@ -11,8 +11,11 @@ from dataclasses import dataclass
 from ....module_utils.words import counted, listed
 from ..inventory import LOCAL_NAMES
 from .addresses import login_target
+from .distribution import MANUAL
+from .downloads import COMMAND_MODULES
 from .hosts import Host
 from .plays import Play, Task
+from .releases import Release
 from .variables import UNKNOWN
 
 FIRST_WITHOUT_INCLUDE = (2, 16)
@@ -28,7 +31,18 @@ CLOUD_COLLECTIONS = {
 }  # fmt: skip
 CLOUD_MODULES = ("cloudflare_dns", "proxmox", "proxmox_kvm", "terraform", "linode_v4", "dnsimple", "nsupdate")
 SERVICE_MODULES = ("service", "systemd", "systemd_service")
-PYTHONS = re.compile(r"auto\w*|(/usr)?(/bin/)?(env )?python3(\.11)?")
+CONTAINER_MODULES = {
+    "docker_container", "docker_compose", "docker_compose_v2", "docker_compose_v2_run", "docker_stack",
+    "docker_swarm", "docker_swarm_service", "docker_image_build", "podman_container", "podman_containers",
+    "podman_pod", "podman_play",
+}  # fmt: skip
+CONTAINER_SERVICES = ("docker", "podman")
+PYTHONS = re.compile(r"auto\w*|(/usr)?(/bin/)?(env )?python3")
+_CONTAINER_COMMAND = re.compile(
+    r"\b(docker|podman)(\s+container)?\s+(run|start|build|stack\s+deploy|service\s+create|play|kube\s+play)\b"
+    r"|\b(docker|podman)[-\s]compose\s[^;&|]{0,200}?(?<![\w./-])(up|run|start)\b"
+)
+_CONTAINER_UNIT = re.compile(rf"^\[Container\]|^ExecStart=.*({_CONTAINER_COMMAND.pattern})", re.MULTILINE)
 _KERNEL_COMMAND = re.compile(r"\b(modprobe|insmod|swapon)\b")
 _LOGIN_TARGET = re.compile(r"[\w.:-]+")
 _NO_DEBIAN_CONNECTION = re.compile(r"winrm|psrp|network_cli|netconf|httpapi")
@@ -83,15 +97,23 @@ def missing_parts(plays: Sequence[Play], installation: Installation) -> Iterator
         )
 
 
-def foreign_tasks(hosts: Sequence[Host], plays: Sequence[Play], installation: Installation) -> Iterator[str]:
+def foreign_tasks(
+    hosts: Sequence[Host], plays: Sequence[Play], installation: Installation, release: Release
+) -> Iterator[str]:
     """Yield a sentence on the tasks for other systems, and on those that call a provider's API."""
     tasks = [task for host in hosts for task in host.tasks]
     if found := [task for task in tasks if task.short_module in OTHER_PACKAGE_MODULES]:
-        yield f"The twin's hosts run Debian 12, and cannot use {_modules(found)} ({_places(found)})."
+        yield (
+            f"The twin's hosts run {release}, and cannot use {_modules(found)} ({_places(found)}). "
+            f"Set image.from to an image of your distribution: {MANUAL}."
+        )
     if found := [task for task in tasks if task.short_module.startswith("win_")]:
         yield f"The twin has no Windows hosts for {_modules(found)} ({_places(found)})."
     if found := [task for host in hosts for task in host.tasks if _adds_ppa(host, task)]:
-        yield f"The twin's hosts run Debian 12, and Ubuntu's PPAs have no packages for it ({_places(found)})."
+        yield (
+            f"The twin's hosts run {release}, and Ubuntu's PPAs have no packages for it ({_places(found)}). "
+            f"Set image.from to your Ubuntu, such as ubuntu:24.04: {MANUAL}."
+        )
     with_hosts = {play for host in hosts for play in host.plays}
     tasks += [task for play in plays if play not in with_hosts for task in play.tasks]
     if found := [
@@ -123,8 +145,8 @@ def controller_needs(hosts: Sequence[Host], plays: Sequence[Play]) -> Iterator[s
         yield f"The playbooks run without a terminal. Set {few(unanswered)} with -e in twin.arguments."
 
 
-def foreign_hosts(hosts: Sequence[Host]) -> Iterator[str]:
-    """Yield a sentence on the hosts that are no Linux servers, and on each Python that Debian 12 lacks."""
+def foreign_hosts(hosts: Sequence[Host], release: Release) -> Iterator[str]:
+    """Yield a sentence on the hosts that are no Linux servers, and on each Python that the release lacks."""
     others = [
         host.name for host in hosts if _NO_DEBIAN_CONNECTION.search(host.variables.text("ansible_connection"))
     ]
@@ -132,7 +154,7 @@ def foreign_hosts(hosts: Sequence[Host]) -> Iterator[str]:
         yield f"The twin has no Windows hosts or network devices; remove {few(others)} from its nodes."
     pythons = dict.fromkeys(host.variables.text("ansible_python_interpreter") for host in hosts)
     for python in pythons:
-        yield from missing_python("ansible_python_interpreter", python)
+        yield from missing_python("ansible_python_interpreter", python, release)
 
 
 def missing_files(hosts: Sequence[Host]) -> Iterator[str]:
@@ -158,11 +180,12 @@ def shared_machines(hosts: Sequence[Host]) -> Iterator[str]:
         )
 
 
-def missing_python(setting: str, python: str) -> Iterator[str]:
+def missing_python(setting: str, python: str, release: Release) -> Iterator[str]:
     """Yield a sentence if a setting names a Python that the twin's hosts lack."""
-    if python and UNKNOWN not in python and not PYTHONS.fullmatch(python):
+    minor = release.python.removeprefix("3")
+    if python and UNKNOWN not in python and not PYTHONS.fullmatch(python.removesuffix(minor)):
         yield (
-            f"{setting} is {python}, which Debian 12 lacks. Unless the playbooks install it, "
+            f"{setting} is {python}, which {release} lacks. Unless the playbooks install it, "
             "add `-e ansible_python_interpreter=/usr/bin/python3` to twin.arguments."
         )
 
@@ -181,6 +204,28 @@ def kernel_tasks(hosts: Sequence[Host]) -> Iterator[str]:
             f"A container has no kernel modules or swap of its own ({_places(found)}). "
             "If the site depends on them, set `provider: vm`."
         )
+
+
+def container_tasks(hosts: Sequence[Host]) -> Iterator[str]:
+    """Yield a sentence on the tasks and the units that run containers on the hosts."""
+    places = [task.place for host in hosts for task in host.tasks if _runs_container(host, task)]
+    places += [place for host in hosts for place, text in host.texts.items() if _CONTAINER_UNIT.search(text)]
+    if places:
+        yield (
+            f"The hosts run Docker or Podman ({few(places)}), which do not work inside a container. "
+            "Set `provider: vm`."
+        )
+
+
+def _runs_container(host: Host, task: Task) -> bool:
+    if task.is_delegated:
+        return False
+    if task.short_module in COMMAND_MODULES:
+        return bool(_CONTAINER_COMMAND.search(host.words_in(task)))
+    if task.short_module in SERVICE_MODULES:
+        service = host.words_in(task, "name").partition(".")[0]
+        return service in CONTAINER_SERVICES and task.arguments.get("state") != "stopped"
+    return task.short_module in CONTAINER_MODULES
 
 
 def _adds_ppa(host: Host, task: Task) -> bool:

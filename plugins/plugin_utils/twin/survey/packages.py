@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find the packages that tasks install and Debian 12 lacks, and those that tasks take for granted."""
+"""Find the packages that tasks install and Debian lacks, and those that tasks take for granted."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ from functools import cache
 from .hosts import Host
 from .obstacles import SERVICE_MODULES, few
 from .plays import Task
+from .releases import Release
 from .variables import UNKNOWN, Variables, leaves
 
-RELEASE = "bookworm"
 MIN_PACKAGES = 50000
 """With fewer names, this machine has no list of Debian's main archive."""
 TIMEOUT_S = 60
@@ -29,10 +29,10 @@ _PACKAGE = re.compile(r"([a-z0-9][a-z0-9+.-]+)(=\S+)?")
 
 
 @cache
-def available_packages() -> Collection[str] | None:
+def available_packages(release: Release) -> Collection[str] | None:
     """Return the names that apt accepts; None unless this machine has the lists of the twin's release."""
     try:
-        if platform.freedesktop_os_release().get("VERSION_CODENAME") != RELEASE:
+        if platform.freedesktop_os_release().get("VERSION_CODENAME") != release.codename:
             return None
         listing = subprocess.run(
             ["apt-cache", "dumpavail"], capture_output=True, errors="replace", timeout=TIMEOUT_S, check=True
@@ -48,7 +48,9 @@ def parse_names(listing: str) -> set[str]:
     return {part.strip().partition(" ")[0] for line in _NAMES.findall(listing) for part in line.split(",")}
 
 
-def missing_packages(hosts: Sequence[Host], available: Collection[str] | None) -> Iterator[str]:
+def missing_packages(
+    hosts: Sequence[Host], available: Collection[str] | None, release: Release
+) -> Iterator[str]:
     """Yield a sentence on the packages that a host must install before it has a source of its own. Pure."""
     if available is None:
         return
@@ -58,11 +60,11 @@ def missing_packages(hosts: Sequence[Host], available: Collection[str] | None) -
             if _may_add_source(host, task):
                 break
             if task.module in ("apt", "package") and host.must_succeed(task):
-                for name in _installed_by(host, task):
+                for name in _installed_by(host, task, release):
                     if name not in available:
                         places.setdefault(name, task.place)
     if places:
-        yield f"Debian 12 has no package {_with_places(places)}."
+        yield f"{release} has no package {_with_places(places)}."
 
 
 def assumed_packages(hosts: Sequence[Host]) -> Iterator[str]:
@@ -84,7 +86,7 @@ def assumed_packages(hosts: Sequence[Host]) -> Iterator[str]:
     if places:
         yield (
             f"Tasks need {_with_places(places)}, which a new Debian server lacks. "
-            f"If yours have that, add `image: {{packages: [{', '.join(places)}]}}` to cluster.yml."
+            f"If yours have that, add `packages: [{', '.join(places)}]` under `image` in cluster.yml."
         )
 
 
@@ -105,7 +107,7 @@ def _may_add_source(host: Host, task: Task) -> bool:
     return "/etc/apt/sources" in host.words_in(task, "dest", "path")
 
 
-def _installed_by(host: Host, task: Task) -> Iterator[str]:
+def _installed_by(host: Host, task: Task, release: Release) -> Iterator[str]:
     """Yield the plain names that a task installs; not patterns, or what only Ansible can resolve."""
     arguments = task.arguments
     if arguments.get("state", "present") not in ("present", "latest", "installed"):
@@ -113,7 +115,7 @@ def _installed_by(host: Host, task: Task) -> Iterator[str]:
     given = arguments.get("name") or arguments.get("pkg") or arguments.get("package")
     items = host.variables.resolve(task.loop)
     if isinstance(items, list):
-        names = [Variables({"item": item}).resolve(given) for item in items]
+        names = [Variables({"item": item}, release.facts).resolve(given) for item in items]
     else:
         names = [host.variables.resolve(given)]
     for _path, text in leaves(names):

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import islice
@@ -13,11 +13,13 @@ from pathlib import Path
 from typing import Any
 
 from .files import MAX_FILES, Files, files_below, is_file, is_folder
+from .releases import DEFAULT_RELEASE, Release
 from .variables import UNKNOWN, Variables
 
 MAX_TASKS = 20000
 MAX_DEPTH = 30
 SUFFIXES = (".yml", ".yaml", ".json", "")
+YAML_FOLDERS_OF_ROLES = ("defaults", "vars", "meta", "tasks", "handlers")
 KEYWORDS = frozenset({
     "action", "any_errors_fatal", "args", "async", "become", "become_exe", "become_flags", "become_method",
     "become_user", "changed_when", "check_mode", "collections", "connection", "debugger", "delay",
@@ -27,6 +29,7 @@ KEYWORDS = frozenset({
     "sudo_user", "tags", "throttle", "timeout", "until", "vars", "when",
 })  # fmt: skip
 _BUILT_IN = re.compile(r"^ansible\.(builtin|legacy)\.")
+_IN_COLLECTION = re.compile(r"(\w+)\.(\w+)\.(\w+(?:\.\w+)*?)(?:\.ya?ml)?")
 _PAIR = re.compile(r"""(?<!\S)(\w+)=("[^"]*"|'[^']*'|(?:\{\{.*?\}\}|\S)+)""")
 
 
@@ -69,6 +72,8 @@ class Play:
     """The variables that it asks for, and that have no default."""
     absent_files: dict[str, str] = field(default_factory=dict)
     """The place that names each file that it needs, and that the repository lacks."""
+    collections: list[str] = field(default_factory=list)
+    """Those in which it finds roles by their short names."""
 
 
 @dataclass(frozen=True)
@@ -89,32 +94,56 @@ class _Scope:
 
 
 class PlayReader:
-    """Reads playbooks into `plays`. What it cannot follow, it leaves out: Ansible judges the playbooks."""
+    """Reads playbooks into `plays`. What it cannot follow, it leaves out: Ansible judges the playbooks.
 
-    def __init__(self, files: Files, roles_path: Sequence[Path], collections_path: Sequence[Path] = ()):
+    It raises InputError if a file that Ansible would load for them is a YAML bomb.
+    """
+
+    def __init__(
+        self,
+        files: Files,
+        roles_path: Sequence[Path],
+        collections_path: Sequence[Path] = (),
+        release: Release = DEFAULT_RELEASE,
+    ):
         self.plays: list[Play] = []
         self._files = files
         self._roles_path = roles_path
         self._collections_path = collections_path
+        self._facts = release.facts
         self._task_count = 0
         self._playbook_folder = files.folder
+
+    def read_named(self, name: str, folder: Path, including: Sequence[Path] = ()) -> None:
+        """Add the plays of a playbook that is named by its collection, or else by its path from a folder."""
+        if path := self._playbook_in_collection(name) or _find(name, [folder]):
+            self.read_playbook(path, including)
+
+    def _playbook_in_collection(self, name: str) -> Path | None:
+        match = _IN_COLLECTION.fullmatch(name)
+        if not match:
+            return None
+        namespace, collection, inner = match.groups()
+        folders = [place / namespace / collection / "playbooks" for place in self._collections_path]
+        return _find(inner.replace(".", "/"), folders)
 
     def read_playbook(self, path: Path, including: Sequence[Path] = ()) -> None:
         """Add the plays of a playbook and of those that it imports."""
         if path in including or len(including) > MAX_DEPTH:
             return
+        self._files.bombs.check_folders(path.parent)
         for entry in _mappings(self._files.data(path)):
             keys = {_BUILT_IN.sub("", str(key)): value for key, value in entry.items()}
             if imported := keys.get("import_playbook") or keys.get("include"):
                 name = Variables({"playbook_dir": "."}).render(str(imported)).strip().partition(" ")[0]
-                if found := _find(name, [path.parent]):
-                    self.read_playbook(found, [*including, path])
+                self.read_named(name, path.parent, [*including, path])
             elif "hosts" in entry:
                 self._playbook_folder = path.parent
                 self._read_play(entry, path)
 
     def _read_play(self, entry: Mapping[str, Any], path: Path) -> None:
         play = Play(entry["hosts"], entry.get("remote_user") or entry.get("user"))
+        play.collections = [*self._collections_around(path), *map(str, _as_list(entry.get("collections")))]
         self.plays.append(play)
         scope = _Scope(play, [path.parent])
         for variables in _mappings(_as_list(entry.get("vars"))):
@@ -132,6 +161,13 @@ class PlayReader:
         for key in ("tasks", "post_tasks", "handlers"):
             self._read_tasks(entry.get(key), path, scope)
 
+    def _collections_around(self, path: Path) -> Iterator[str]:
+        """Yield the collection that a playbook is part of, if any."""
+        for place in self._collections_path:
+            for folder in place.glob("*/*/playbooks"):
+                if path.is_relative_to(folder.resolve()):
+                    yield f"{folder.parts[-3]}.{folder.parts[-2]}"
+
     def _read_listed_role(self, entry: Any, scope: _Scope) -> None:
         if not isinstance(entry, dict):
             entry = {"role": entry}
@@ -141,7 +177,7 @@ class PlayReader:
 
     def _read_role(self, given: Any, scope: _Scope, tasks_from: Any = "main") -> None:
         play = scope.play
-        name = _known(play).render(str(given))
+        name = self._known(play).render(str(given))
         if given is None or UNKNOWN in name:
             return
         folder = self._find_role(name, scope)
@@ -151,6 +187,7 @@ class PlayReader:
             return
         inner = replace(scope, folders=[folder, self._playbook_folder])
         if is_new:
+            self._files.bombs.check_folders(folder, YAML_FOLDERS_OF_ROLES)
             play.defaults |= self._role_variables(folder / "defaults")
             play.variables |= self._role_variables(folder / "vars")
             play.texts |= self._files.texts_below(folder / "templates")
@@ -165,10 +202,14 @@ class PlayReader:
     def _find_role(self, name: str, scope: _Scope) -> Path | None:
         beside = self._playbook_folder
         folders = [beside / "roles", *self._roles_path, scope.folders[0].parent, beside]
-        places = [folder / name for folder in folders]
-        if re.fullmatch(r"\w+\.\w+\.\w+", name):
-            namespace, collection, role = name.split(".")
-            places += [folder / namespace / collection / "roles" / role for folder in self._collections_path]
+        places = []
+        for full_name in (name, *(f"{collection}.{name}" for collection in scope.play.collections)):
+            if re.fullmatch(r"\w+\.\w+\.\w+", full_name):
+                namespace, collection, role = full_name.split(".")
+                places += [
+                    place / namespace / collection / "roles" / role for place in self._collections_path
+                ]
+        places += [folder / name for folder in folders]
         return next((place.resolve() for place in places if is_folder(place)), None)
 
     def _role_variables(self, folder: Path) -> dict[str, Any]:
@@ -198,6 +239,9 @@ class PlayReader:
             if "block" in entry:
                 for key in ("block", "always"):
                     self._read_tasks(entry.get(key), path, inner)
+                if "rescue" in entry:  # it hardly ever runs, but Ansible loads its files
+                    aside = Play(None, collections=scope.play.collections)
+                    self._read_tasks(entry["rescue"], path, replace(inner, play=aside))
             elif task := parse_task(entry, self._files.name(path), inner.conditions):
                 scope.play.tasks.append(replace(task, may_fail=inner.may_fail))
                 self._follow(task, path, inner)
@@ -215,7 +259,7 @@ class PlayReader:
             self._read_role(arguments.get("name"), scope, arguments.get("tasks_from", "main"))
         elif task.module == "include_vars":
             found = self._included(file, scope, "vars", path.parent, task.loop)
-            if not any(map(Variables({}).rules_out, scope.conditions)):
+            if not any(map(Variables({}, self._facts).rules_out, scope.conditions)):
                 scope.play.variables |= self._variables_in(found)
             if not found:
                 self._note_absent(file, task.place, scope)
@@ -225,6 +269,9 @@ class PlayReader:
                 scope.play.texts[self._files.name(found)] = self._files.text(found)
             elif task.module == "template":  # what is copied may be built or fetched first
                 self._note_absent(arguments.get("src"), task.place, scope)
+
+    def _known(self, play: Play, **special: str) -> Variables:
+        return Variables(play.defaults | play.variables, self._facts | special)
 
     def _note_absent(self, name: Any, place: str, scope: _Scope) -> None:
         """Note a file that is always needed. Ansible searches more folders, so none may have its name."""
@@ -241,7 +288,9 @@ class PlayReader:
         self, given: Any, scope: _Scope, subfolder: str, beside: Path | None = None, loop: Any = None
     ) -> Path | None:
         """Return the first file that exists of those that are `given`, or in the `loop`."""
-        known = _known(scope.play, playbook_dir=str(self._playbook_folder), role_path=str(scope.folders[0]))
+        known = self._known(
+            scope.play, playbook_dir=str(self._playbook_folder), role_path=str(scope.folders[0])
+        )
         names = _as_list(loop) if "item" in str(given) and loop else _as_list(given)
         folders = [place for folder in scope.folders for place in (folder / subfolder, folder)]
         found = (_find(known.render(str(name)), [beside, *folders] if beside else folders) for name in names)
@@ -274,10 +323,6 @@ def parse_task(entry: Mapping[Any, Any], file: str, conditions: Sequence[Any] = 
         keys.get("remote_user"),
         is_delegated=any(key in keys for key in ("delegate_to", "local_action", "connection")),
     )
-
-
-def _known(play: Play, **special: str) -> Variables:
-    return Variables(play.defaults | play.variables, special)
 
 
 def _find(name: str, folders: Iterable[Path]) -> Path | None:

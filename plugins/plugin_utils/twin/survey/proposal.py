@@ -11,13 +11,15 @@ from ....module_utils.mistake import Mistake
 from ....module_utils.words import counted, size
 from ...inputs.validation import InputError
 from . import obstacles
-from .addresses import aliases_of, login_target
-from .downloads import download_hosts
+from .addresses import aliases_of, login_target, names_of
+from .distribution import Distributions
+from .downloads import DEBIAN_MIRROR, download_hosts, unreachable_repositories
 from .hosts import Host, cut_down, one_of_each_kind
-from .layout import Layout, Surroundings, lay_out
+from .layout import Layout, lay_out
 from .obstacles import Installation, few
 from .packages import assumed_packages, missing_packages
 from .plays import Play
+from .surroundings import Surroundings
 from .users import login_users
 from .variables import UNKNOWN
 
@@ -36,6 +38,7 @@ class Survey:
     installation: Installation
     around: Surroundings
     memory_bytes: int
+    distributions: Distributions
     default_user: str = ""
     default_python: str = ""
     packages: Collection[str] | None = None
@@ -53,6 +56,7 @@ class Proposal:
     downloads: Mapping[str, str]
     victim: str
     needs_kernel: bool
+    image_line: str
     warnings: Sequence[str]
 
 
@@ -61,33 +65,46 @@ def propose(survey: Survey, hosts_per_group: int | None = None) -> Proposal:
     hosts = cut_down(survey.hosts, hosts_per_group) if hosts_per_group else list(survey.hosts)
     _check_count(len(hosts), hosts_per_group)
     chosen = set(hosts)
-    layout = lay_out(hosts, [host for host in survey.hosts if host not in chosen], survey.around)
+    left_out = [host for host in survey.hosts if host not in chosen]
+    layout = lay_out(hosts, left_out, survey.around)
     kinds = list(dict.fromkeys(one_of_each_kind(hosts).values()))
     users = login_users(hosts, survey.default_user)
     own_names = {name.lower() for host in survey.hosts for name in (host.name, login_target(host))}
-    own_names.update(str(address) for host in layout.interfaces.values() for address in host.values())
-    downloads = download_hosts(kinds, {*own_names, *map(str, layout.floating)})
+    own_names.update(map(str, layout.addresses))
+    downloads = download_hosts(kinds, own_names)
+    release = survey.distributions.release
     victim = next((host for host in hosts if host.tasks), hosts[0])
-    kernel = list(obstacles.kernel_tasks(kinds))
+    kernel = [*obstacles.kernel_tasks(kinds), *obstacles.container_tasks(kinds)]
     warnings = [
         *obstacles.missing_parts(survey.plays, survey.installation),
         *obstacles.missing_files(kinds),
-        *missing_packages(kinds, survey.packages),
+        *survey.distributions.warnings(),
+        *missing_packages(kinds, survey.packages, release),
         *assumed_packages(kinds),
-        *obstacles.foreign_tasks(kinds, survey.plays, survey.installation),
+        *obstacles.foreign_tasks(kinds, survey.plays, survey.installation, release),
         *obstacles.controller_needs(kinds, survey.plays),
-        *obstacles.foreign_hosts(hosts),
+        *obstacles.foreign_hosts(hosts, release),
         *obstacles.shared_machines(hosts),
-        *obstacles.missing_python("interpreter_python in ansible.cfg", survey.default_python),
+        *obstacles.missing_python("interpreter_python in ansible.cfg", survey.default_python, release),
         *kernel,
-        *_gaps(hosts, layout, users, downloads),
+        *_gaps(hosts, users),
+        *_missing_addresses(layout, survey.around, left_out),
+        *_download_warnings(downloads, unreachable_repositories(kinds, own_names)),
         *_memory_warning(len(hosts), survey.memory_bytes),
     ]
     if survey.plays and not any(host.plays for host in hosts):
         warnings.append("No play matches a host of this inventory, so the playbooks will deploy nothing.")
     known_users = [user for user in users if user != UNKNOWN]
     return Proposal(
-        hosts, layout, aliases_of(hosts), known_users, downloads, victim.name, bool(kernel), warnings
+        hosts,
+        layout,
+        aliases_of(hosts),
+        known_users,
+        downloads,
+        victim.name,
+        needs_kernel=bool(kernel),
+        image_line=survey.distributions.image_line(),
+        warnings=warnings,
     )
 
 
@@ -112,9 +129,7 @@ def _memory_warning(count: int, memory_bytes: int) -> Iterator[str]:
         )
 
 
-def _gaps(
-    hosts: Sequence[Host], layout: Layout, users: Sequence[str], downloads: Mapping[str, str]
-) -> Iterator[str]:
+def _gaps(hosts: Sequence[Host], users: Sequence[str]) -> Iterator[str]:
     """Yield a sentence on each thing that the user must add to `cluster.yml`."""
     if hidden := [host.name for host in hosts if UNKNOWN in login_target(host)]:
         yield (
@@ -123,10 +138,42 @@ def _gaps(
         )
     if UNKNOWN in users:
         yield "A login user comes from a vault, a lookup or a template. Add its name to twin.users."
+
+
+def _missing_addresses(layout: Layout, around: Surroundings, left_out: Sequence[Host]) -> Iterator[str]:
+    """Yield a sentence on each kind of address that the repository has and the twin lacks."""
     if layout.missing:
         yield (
             f"The playbooks mention {few([str(address) for address in layout.missing])}, which no node has. "
             "Add a floating address to twin.floating_addresses; any other will not answer."
         )
-    if downloads:
-        yield f"Tasks download from {few(list(downloads))}. That fails until twin.downloads allows it."
+    names_left_out = {name for host in left_out for name in names_of(host)}
+    handled = {*map(str, layout.addresses), *map(str, layout.missing)}
+    handled.update(str(ip) for hint in around.hints if hint.name in names_left_out for ip in hint.ips)
+    if unclear := [f"{text} ({place})" for text, place in around.of_vagrant.items() if text not in handled]:
+        yield (
+            f"No node has Vagrant's {few(unclear)}. "
+            "If such an address is that of a host of this inventory, write it under that node's interfaces."
+        )
+    if layout.ipv6:
+        yield (
+            f"The twin has no IPv6, so {few([str(address) for address in layout.ipv6])} will not answer. "
+            "For a floating address, give the playbooks an IPv4 one, and add it to twin.floating_addresses."
+        )
+
+
+def _download_warnings(downloads: Mapping[str, str], repositories: Mapping[str, str]) -> Iterator[str]:
+    mirrors = [host for host in downloads if DEBIAN_MIRROR.fullmatch(host)]
+    if others := [host for host in downloads if host not in mirrors]:
+        yield f"Tasks download from {few(others)}. That fails until twin.downloads allows it."
+    if mirrors:
+        yield (
+            f"Tasks download from Debian's mirror {few(mirrors)}. That fails until twin.downloads allows it, "
+            "unless the machine that runs the twin has the very same URL among its own sources."
+        )
+    if repositories:
+        yield (
+            f"Tasks clone from {few([f'{host} ({place})' for host, place in repositories.items()])} "
+            "over ssh or git's own protocol, and only HTTP and TLS leave a twin. "
+            "Give them an https URL, as with -e in twin.arguments, and add its host to twin.downloads."
+        )

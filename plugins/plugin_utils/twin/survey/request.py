@@ -21,6 +21,7 @@ from ...cluster.twin import argument_problems
 from ...inputs.validation import InputError
 from ...users_ansible.installation import PROGRAM, UsersAnsible
 from .files import Files, is_file, is_folder
+from .yaml_bombs import refuse_bomb
 
 USUAL_PLAYBOOKS = ("site.yml", "site.yaml")
 
@@ -99,7 +100,7 @@ def playbook_paths(given: Sequence[str], files: Files, here: Path) -> list[str]:
     paths = []
     for name in names:
         found = _locate(name, folder, here)
-        is_in_collection = re.fullmatch(r"\w+\.\w+\.(?!ya?ml$)\w+", name)
+        is_in_collection = re.fullmatch(r"\w+(\.\w+)+\.(?!ya?ml$)\w+", name)
         if not (is_file(folder / found) if found else is_in_collection):
             others = list(_playbooks_in(files))
             reason = not_allowed(name, others) if others else f"given {quoted(name)}; allowed: a file"
@@ -140,17 +141,18 @@ def option_values(arguments: Sequence[str], short: str, long: str) -> Iterator[s
 
 
 def extra_variables(arguments: Sequence[str], files: Files) -> dict[str, Any]:
-    """Return the variables of `-e`, as far as they can be read; Ansible reports the others."""
+    """Return the variables of `-e`, as far as they can be read; raises InputError for a YAML bomb."""
     variables: dict[str, Any] = {}
     for given in option_values(arguments, "-e", "--extra-vars"):
         try:
             if given.startswith("@"):
                 data = files.data(_expanded(given[1:], files.folder))
-            elif given.startswith("{"):
+            elif given.startswith(("{", "[")):
+                refuse_bomb(os.fsencode(given), "--extra-vars")
                 data = yaml.safe_load(given)
             else:
                 data = dict(word.split("=", 1) for word in shlex.split(given) if "=" in word)
-        except (ValueError, yaml.YAMLError):
+        except (ValueError, RecursionError, yaml.YAMLError):
             continue
         if isinstance(data, dict):
             variables |= {str(name): value for name, value in data.items()}

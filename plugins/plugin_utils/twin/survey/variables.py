@@ -19,18 +19,6 @@ MAX_VALUES = 5000
 """The most values that are read of one variable or task; aliases can make a small YAML file endless."""
 MAX_KEY_DEPTH = 4
 MAX_KEY_PARTS = 20
-_DEBIAN = {
-    "system": "Linux",
-    "os_family": "Debian",
-    "distribution": "Debian",
-    "distribution_release": "bookworm",
-    "distribution_version": "12",
-    "distribution_major_version": "12",
-    "pkg_mgr": "apt",
-    "service_mgr": "systemd",
-}
-FACTS = {"ansible_facts": _DEBIAN, **{f"ansible_{name}": value for name, value in _DEBIAN.items()}}
-"""The facts that all hosts of a twin have."""
 
 _EXPRESSION = re.compile(r"\{\{-?(.{1,1000}?)-?\}\}", re.DOTALL)
 _JINJA = ImmutableSandboxedEnvironment(undefined=StrictUndefined)
@@ -40,12 +28,12 @@ _JINJA.filters["bool"] = lambda value: str(value).lower() in ("true", "yes", "on
 class Variables(Mapping[str, Any]):
     """The variables of one host, with their templates resolved on first use.
 
-    What cannot be resolved is `UNKNOWN`. `special` has values that need no resolving, such as `hostvars`.
+    What cannot be resolved is `UNKNOWN`. `special` has values that need no resolving, such as facts.
     """
 
     def __init__(self, written: Mapping[str, Any], special: Mapping[str, Any] | None = None):
         self.written = written
-        self._resolved = {**FACTS, **(special or {})}
+        self._resolved = dict(special or {})
 
     def __getitem__(self, name: str) -> Any:
         if name not in self._resolved:
@@ -109,6 +97,19 @@ class Variables(Mapping[str, Any]):
         except Exception:  # the user's expression
             return UNKNOWN
         return UNKNOWN if isinstance(value, (Undefined, Variables)) else value
+
+    def leads_to(self, text: str, name: str) -> bool:
+        """Return whether a text contains a name, or uses a variable that does, at any depth."""
+        pending = [text]
+        followed: set[str] = set()
+        while pending:
+            current = pending.pop()
+            if name in current:
+                return True
+            for word in set(re.findall(r"\w+", current)) - followed:
+                followed.add(word)
+                pending += [inner for _path, inner in leaves(self.written.get(word))]
+        return False
 
     def rules_out(self, condition: Any) -> bool:
         """Return whether a `when` is known to be false."""

@@ -15,6 +15,7 @@ from ...system.url_request import URL_ALONE
 from ..load_proposal import http_load
 from ..open_line import OPEN_LOAD, OPEN_UNITS
 from .hosts import Host
+from .layout import Doubt
 from .proposal import Proposal
 
 CLUSTER = """---
@@ -27,12 +28,12 @@ applications: [{name}]
 partition_tolerance: 1 # how many nodes faults may take down at once
 allow_outages: true # faults may also switch all nodes off, and fill their disks
 resource_limits: {{memory: 1G}} # of each node; a JVM often needs more
-twin:
+{image}twin:
 {twin}
 nodes: # the first interface has the default route
 {nodes}
 """
-PROVIDER = "# provider: vm # tasks load kernel modules or add swap, which a container cannot\n"
+PROVIDER = "# provider: vm # a container has no kernel modules or swap, and cannot run Docker or Podman\n"
 DOWNLOADS = (
     "# Tasks download from these hosts, which are blocked until you remove the # before them.",
     "# A playbook can also write to them: with real secrets, it can change real things there.",
@@ -48,7 +49,7 @@ longest_outage: 5s # FILL IN: what one crash, cut or reboot may cost in a search
 # restarts: true # a crashed service must come back by itself
 # FILL IN: each check lists what it finds
 # eventually:
-#   no job is left over: {{http: "http://{address}/jobs/open"}}
+#   no job is left over: {{http: "http://ADDRESS/jobs/open"}}
 """
 SCENARIO = """---
 # All keys: docs/reference/scenarios.md.
@@ -70,18 +71,17 @@ def cluster_text(name: str, testbed_id: str, how_to_run: Mapping[str, Any], prop
         name=scalar(name),
         testbed_id=testbed_id,
         provider=PROVIDER if proposal.needs_kernel else "",
+        image=f"{printable(proposal.image_line, 1000)}\n" if proposal.image_line else "",
         subnet=proposal.layout.lab_subnet,
         twin="\n".join(f"  {line}" for line in _twin_lines(how_to_run, proposal)),
         nodes="\n".join(_node_line(host, proposal) for host in proposal.hosts),
     )
 
 
-def system_text(name: str, load: str | None, proposal: Proposal) -> str:
+def system_text(name: str, load: str | None) -> str:
     """Return `system.yml`, with the `load` that the user has given, if any."""
-    layout = proposal.layout
-    address = next(iter(layout.floating or layout.interfaces[proposal.victim].values()))
     line = load_line(load) if load else OPEN_LOAD
-    return SYSTEM.format(name=scalar(name), units=OPEN_UNITS, load=line, address=address)
+    return SYSTEM.format(name=scalar(name), units=OPEN_UNITS, load=line)
 
 
 def load_line(load: str) -> str:
@@ -131,12 +131,15 @@ def _twin_lines(how_to_run: Mapping[str, Any], proposal: Proposal) -> Iterator[s
 
 def _node_line(host: Host, proposal: Proposal) -> str:
     interfaces = proposal.layout.interfaces[host.name]
-    addresses = ", ".join(f"{scalar(name)}: {address}" for name, address in interfaces.items())
+    addresses = ", ".join(f"{scalar(name)}: {interface.address}" for name, interface in interfaces.items())
     keys = [f"name: {scalar(host.name)}", f"interfaces: {{{addresses}}}"]
     if host.groups:
         keys.append(f"groups: {flow_list(host.groups)}")
     if aliases := proposal.aliases[host.name]:
         keys.append(f"aliases: {flow_list(aliases)}")
-    invented = [name for name, address in interfaces.items() if address in proposal.layout.invented]
-    comment = f" # made up: {', '.join(invented)}" if invented else ""
+    marks = []
+    for doubt in Doubt:
+        if names := [name for name, interface in interfaces.items() if doubt in interface.doubts]:
+            marks.append(f"{doubt.value}: {', '.join(names)}")
+    comment = f" # {'; '.join(marks)}" if marks else ""
     return f"  - {{{', '.join(keys)}}}{comment}"
