@@ -163,13 +163,12 @@ class Distributions:
 
 
 def _advice(distribution: Distribution) -> str:
-    family = FAMILIES[distribution.family]
-    advice = "To change that, remove the # before `image` in cluster.yml; `testbed up` then downloads it."
-    if not family.has_apt:
+    if not FAMILIES[distribution.family].has_apt:
         return (
-            f"{advice} A plain {distribution.image} does not work, as it lacks systemd, sshd and more: "
-            f"{MANUAL} shows how to make an image that does."
+            f"A plain {distribution.image} does not work, as it lacks systemd, sshd and more. Download and "
+            f"complete it as {MANUAL} shows. Then put the result into the commented `image` of cluster.yml."
         )
+    advice = "To change that, remove the # before `image` in cluster.yml; `testbed up` then downloads it."
     if distribution.has_old_python:
         return f"{advice} Hosts need Python 3.9, and {distribution} has an older one: see {MANUAL}."
     return advice
