@@ -14,3 +14,5 @@ bugfixes:
   - Images no longer get a vendor's package source from the controller, nor the wrong release if its sources name ``stable``.
   - In a twin, the services of ``image.packages`` start at boot, and ``become_method=su`` works.
   - A link in a node's files can no longer lead a write of the testbed to the controller's files.
+  - The metrics of a system without a client, such as a twin's, ended when the run began, so its report had no charts of CPU, memory and traffic.
+  - On cgroup v1, an OOM kill could take longer than its fault while the node thrashed, and the kernel's second victim could be another service.

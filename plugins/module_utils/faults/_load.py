@@ -35,6 +35,8 @@ ADJUST_S = 0.5
 PACE_S, CATCH_UP_S = 0.02, 0.2
 # Bytes allocated at a time, and allocations between two checks of the usage.
 PIECE, PIECES_AT_ONCE = 2**20, 32
+OOM_PIECE = 32 * 2**20
+MAP_POPULATE = 0x8000  # Python 3.9 lacks the name
 # Size of the file that a disk worker keeps overwriting, and of one write.
 FILE_BYTES, WRITE_BYTES = 16 * 2**20, 64 * 2**10
 READY_S = 5.0
@@ -104,11 +106,20 @@ def hold_memory(job: Mapping[str, Any], lease: Lease) -> None:
 
 
 def lead_to_oom(job: Mapping[str, Any], lease: Lease) -> None:
-    """Allocate memory until the kernel has killed the process `pid`."""
-    memory, victim = Memory(), processes.read_process(job["pid"])
-    while victim is not None and processes.lives(victim) and memory.held < job["bytes"] and lease.wait(0):
-        memory.take()
-    say(held=memory.held)
+    """Allocate memory until the kernel has killed the process `pid`.
+
+    The kernel fills each large piece in one call. Between small ones, this program would wait for its own
+    code, which the kernel keeps dropping instead of killing. If a piece needs a second victim, that is this
+    program: its score puts it above every process but `pid`.
+    """
+    stat = own_limits.group_file("memory", "memory.stat", "memory.stat")
+    of_others = own_limits.key_of(stat, "total_rss") or own_limits.key_of(stat, "anon") or 0
+    _set_own("oom_score_adj", str(900 * of_others // job["bytes"]))
+    victim = processes.read_process(job["pid"])
+    pieces: list[mmap.mmap] = []
+    while victim and processes.lives(victim) and len(pieces) * OOM_PIECE < job["bytes"] and lease.wait(0):
+        pieces.append(mmap.mmap(-1, OOM_PIECE, mmap.MAP_PRIVATE | MAP_POPULATE))
+    say(held=len(pieces) * OOM_PIECE)
 
 
 def hold_tasks(job: Mapping[str, Any], lease: Lease) -> None:

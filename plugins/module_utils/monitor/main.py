@@ -35,8 +35,14 @@ async def _probe(program: dict[str, Any], adapter: ModuleType, out: Path) -> Non
     namespace = f"{program['run']}/probe/"
     every_s = float(monitor.get("probe_every_s") or EVERY_S)  # missing in the plans of older versions
     prober = Prober(adapter, monitor["endpoints"], namespace, out, clock, every_s)
-    work = asyncio.ensure_future(prober.run())
+    work = asyncio.ensure_future(_until_cancelled(prober))
     for number in (signal.SIGTERM, signal.SIGINT):
         asyncio.get_running_loop().add_signal_handler(number, work.cancel)
     with contextlib.suppress(asyncio.CancelledError):
         await work
+
+
+async def _until_cancelled(prober: Prober) -> None:
+    """Probe to the end of the run. A system without a client has no probes, but its metrics go on."""
+    await prober.run()
+    await asyncio.Event().wait()

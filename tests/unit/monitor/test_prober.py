@@ -151,3 +151,17 @@ def test_the_monitor_ends_when_told_and_leaves_its_records(tmp_path, monkeypatch
     piece = json.loads((tmp_path / "metrics.jsonl").read_text())
     assert piece["last"]
     assert "Prometheus on the observer did not answer" in piece["problem"]
+
+
+def test_the_metrics_of_a_system_without_probes_reach_the_end_of_the_run(tmp_path):
+    series = [{"name": "cpu", "query": "up", "criterion": None}]
+    monitor = {"endpoints": {}, "prometheus": "http://127.0.0.1:1", "series": series}
+    program = {"run": "r", "start_wall_ns": time.time_ns(), "monitor": monitor}
+    (tmp_path / "program.json").write_text(json.dumps(program))
+    end = threading.Timer(1.2, os.kill, [os.getpid(), signal.SIGTERM])
+    end.start()
+    try:
+        run_monitor(str(tmp_path), adapter(Register))
+    finally:
+        end.cancel()
+    assert json.loads((tmp_path / "metrics.jsonl").read_text())["to_s"] >= 1
