@@ -19,6 +19,7 @@ printf '#!/bin/sh\nexit 101\n' > usr/sbin/policy-rc.d; chmod +x usr/sbin/policy-
 echo 'path-exclude=/usr/share/doc/*' > etc/dpkg/dpkg.cfg.d/excludes
 echo 'DPkg::Post-Invoke { "rm -f /var/cache/apt/archives/*.deb"; };' > etc/apt/apt.conf.d/docker-clean
 echo 'deb http://vendor.example.org/debian bookworm main' > etc/apt/sources.list.d/vendor.list
+echo 'deb https://secure.example.org/debian bookworm main' >> etc/apt/sources.list.d/vendor.list
 touch .dockerenv
 """
 WITH_DNF = "systemd-sysv,dbus,openssh-server,python3,nftables,iproute2,dnf,python3-dnf,rpm,createrepo-c"

@@ -160,8 +160,7 @@ class Node:
         site = self._site()
         if site is None or site.is_observer:
             return []
-        place = self.lab.node_names().index(self.name)
-        return processors.choose(processors.of_machine(), limits.cpus, self.lab.testbed_id, place)
+        return processors.assign(self.lab, self.name, limits.cpus)
 
     def _nspawn(self, *network: str) -> list[str]:
         return [

@@ -11,16 +11,35 @@ from __future__ import annotations
 import contextlib
 import math
 import os
-import zlib
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 
+from ..lab.paths import LabPaths
 
-def choose(available: Sequence[int], cpus: float, testbed_id: str, place: int) -> list[int]:
-    """Return the processors of the host at a `place` in its lab; neighbours and labs are spread. Pure."""
-    count = min(math.ceil(cpus), len(available))
-    first = zlib.crc32(testbed_id.encode()) + place * count
-    return sorted(available[(first + number) % len(available)] for number in range(count))
+FILE = "processors"
+"""In the folder of a host, the numbers of its processors."""
+
+
+def choose(available: Sequence[int], cpus: float, of_others: Iterable[int]) -> list[int]:
+    """Return the processors for a limit: those that the other hosts have least often. Pure."""
+    uses = Counter(of_others)
+    return sorted(sorted(available, key=lambda number: uses[number])[: math.ceil(cpus)])
+
+
+def assign(lab: LabPaths, name: str, cpus: float) -> list[int]:
+    """Return the processors of a host, and note them for the hosts of all labs. Raises OSError."""
+    own = lab.node(name).home / FILE
+    others = [path for path in lab.home.parent.glob(f"*/nodes/*/{FILE}") if path != own]
+    chosen = choose(of_machine(), cpus, [number for path in others for number in _noted(path)])
+    own.write_text(" ".join(map(str, chosen)), encoding="ascii")
+    return chosen
+
+
+def _noted(path: Path) -> list[int]:
+    with contextlib.suppress(OSError):  # its lab has just been removed
+        return list(map(int, path.read_text(encoding="ascii").split()))
+    return []
 
 
 def of_machine() -> list[int]:

@@ -68,25 +68,28 @@ def of_debian(texts: Mapping[str, str], own: str, wanted: str, origin_of: Origin
     """Return a sources.list for the release `wanted`, from the files of a machine with the release `own`.
 
     Vendors also call their archives "debian", and may keep their keys where no image has them. So each suite
-    comes from one mirror: the first that is known to be Debian's, or else the first that looks like it.
+    comes from one mirror with `main`: the first that is known to be Debian's, or else that looks like it.
     """
     endings = {f"{name}{ending}": ending for name in (own, *ALIASES) for ending in UPDATES}
-    known = []
-    likely = []
+    ranked = []
     for name, text in texts.items():
         for entry in entries_in(name, text):
             if entry.suite in endings and _may_be_debians(entry):
                 origin = origin_of(entry.uri, entry.suite)
                 if origin in DEBIAN_ORIGINS:
-                    known.append(entry)
-                elif origin is None and "debian" in text.lower():
-                    likely.append(entry)
+                    ranked.append((0, entry))
+                elif "debian" in text.lower() and (origin is None or "trusted=yes" in entry.options):
+                    ranked.append((1, entry))
+    entries = [entry for _rank, entry in sorted(ranked, key=lambda pair: pair[0])]
     mirrors: dict[str, str] = {}
-    lines = []
-    for entry in (*known, *likely):
-        ending = endings[entry.suite]
-        if mirrors.setdefault(ending, entry.uri) == entry.uri:
-            lines.append(entry.line(wanted + ending).replace("keyring.pgp", "keyring.gpg"))
+    for entry in entries:
+        if "main" in entry.components:
+            mirrors.setdefault(endings[entry.suite], entry.uri.rstrip("/"))
+    lines = [
+        entry.line(wanted + endings[entry.suite]).replace("keyring.pgp", "keyring.gpg")
+        for entry in entries
+        if mirrors.get(endings[entry.suite]) == entry.uri.rstrip("/")
+    ]
     return {"sources.list": "".join(dict.fromkeys(lines))} if "" in mirrors else {}
 
 

@@ -24,7 +24,7 @@ from .privileges import privilege_shortfalls
 from .root_files import path_below, vacate_below, write_below
 
 # Increase this when the steps below change the resulting file system.
-RECIPE_VERSION = 3
+RECIPE_VERSION = 4
 
 SUITE = "bookworm"
 TOOLS = {

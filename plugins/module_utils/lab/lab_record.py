@@ -87,7 +87,7 @@ def _image_settings(node: Mapping[str, Any], params: Mapping[str, Any]) -> Decla
         return _own_image_settings(node["images"])
     image = dict(node.get("image", {}))
     image["release"] = None if image.get("release") == SUITE else image.get("release")
-    if image.get("from"):
+    if image.get("from") and node["images"]:  # check mode fetches no image
         image["from"] = Path(node["images"][-1]).name
     image["debs"] = [file_source(Path(path))[1:] for path in image.get("debs", ())]
     image["files"] = {to: file_source(Path(path))[1:] for to, path in image.get("files", {}).items()}

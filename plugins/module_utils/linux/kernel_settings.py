@@ -57,8 +57,13 @@ CONGESTION_CONTROL = "net/ipv4/tcp_congestion_control"
 # A network namespace may choose one of these only if the machine allows it.
 ALGORITHMS = ("bbr", "bic", "cdg", "cubic", "dctcp", "highspeed", "htcp", "hybla", "illinois", "westwood")
 CONFIGURATION_FOLDERS = ("etc", "run", "usr/local/lib", "usr/lib")
-# Every Debian host has these files; what they set is no wish of the user.
-DEBIAN_FILES = ("10-coredump-debian.conf", "50-default.conf", "50-pid-max.conf", "99-protect-links.conf")
+# Every host of Debian, Ubuntu or Red Hat has some of these files; what they set is no wish of the user.
+DEBIAN_FILES = (
+    "10-bufferbloat.conf", "10-console-messages.conf", "10-coredump-debian.conf",
+    "10-default-yama-scope.conf", "10-kernel-hardening.conf", "10-magic-sysrq.conf", "10-map-count.conf",
+    "10-ptrace.conf", "10-zeropage.conf", "50-coredump.conf", "50-default.conf",
+    "50-libkcapi-optmem_max.conf", "50-pid-max.conf", "99-protect-links.conf",
+)  # fmt: skip
 _NUMBERS = re.compile(r"(\s*-?(0x[0-9a-fA-F]+|[0-9]+)(?=\s|$))+\s*")
 
 

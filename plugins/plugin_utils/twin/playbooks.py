@@ -38,7 +38,7 @@ SELECTING_OPTIONS = ("-t", "--tags", "--start-at-task")
 ENVIRONMENT = {
     "ANSIBLE_INVENTORY_ENABLED": f"{inventory_replay.NAME},yaml",
     "ANSIBLE_INVENTORY_UNPARSED_FAILED": "true",
-    "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED": "true",  # never go on without the copy
+    "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED": "false",  # the sources have been judged outside the seal
     "ANSIBLE_CACHE_PLUGIN": "memory",  # the user's cache has the facts of the original hosts
     "ANSIBLE_NO_TARGET_SYSLOG": "true",  # runs store the nodes' logs, which would have the tasks' arguments
     "PYTHONUNBUFFERED": "1",

@@ -45,9 +45,15 @@ class InventoryModule(BaseInventoryPlugin):  # type: ignore[misc]
         return any(Path(path).is_relative_to(source) for source in sources)
 
     def parse(self, inventory: Any, loader: Any, path: str, cache: bool = True) -> None:
+        """Load the copy once. After any other error than an exit, Ansible would go on without hosts."""
+        try:
+            if not any(map(self.verify_file, inventory.processed_sources)):
+                self._replay(inventory, loader)
+        except Exception as error:
+            raise SystemExit(f"the twin's copy of the inventory cannot be loaded: {error}") from None
+
+    def _replay(self, inventory: Any, loader: Any) -> None:
         """Add the hosts and groups in their recorded order."""
-        if any(map(self.verify_file, inventory.processed_sources)):
-            return
         text = Path(os.environ[COPY_VARIABLE]).read_text(encoding="utf-8")
         if hasattr(template, "trust_as_template"):
             text = template.trust_as_template(text)

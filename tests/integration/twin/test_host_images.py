@@ -134,9 +134,9 @@ def test_an_image_with_apt_loses_its_habits_and_the_users_packages_start_at_boot
     assert "redis-server" in site[1].rpartition("PLAY RECAP")[2]
 
 
-def test_only_the_closed_repository_is_proposed(site):
+def test_only_the_closed_repositories_are_proposed(site):
     (proposal,) = (line for line in site[1].splitlines() if "To open them" in line)
-    assert proposal.endswith(": vendor.example.org")
+    assert proposal.endswith(": vendor.example.org, secure.example.org")
 
 
 def test_faults_are_proved_on_a_host_without_apt_and_its_metrics_are_whole(site):

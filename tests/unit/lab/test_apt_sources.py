@@ -71,6 +71,16 @@ def test_a_vendors_archive_stays_out_of_the_image_wherever_it_is_listed(host: Pa
     assert sources_for_bookworm(host, files) == ["deb http://mirror.example.org/debian bookworm main"]
 
 
+def test_a_line_without_main_does_not_choose_the_mirror(host: Path) -> None:
+    lines = [
+        "deb http://other.example.org/debian trixie contrib",
+        "deb http://mirror.example.org/debian/ trixie non-free-firmware",
+        "deb http://mirror.example.org/debian trixie main",
+    ]
+    expected = [line.replace("trixie", "bookworm") for line in lines[1:]]
+    assert sources_for_bookworm(host, {"etc/apt/sources.list": "\n".join(lines)}) == expected
+
+
 def test_apts_own_lists_tell_debians_archive_from_one_that_only_looks_like_it(host: Path) -> None:
     files = {
         "etc/apt/sources.list": "deb https://vendor.example.org/debian trixie main",

@@ -413,3 +413,10 @@ def test_the_labs_key_has_its_public_half_beside_it_in_the_seal(tmp_path):
     seal = Seal(paths, tmp_path, replaced)
     logins.open_logins(seal, [])
     assert seal.read_file(replaced[f"{paths.ssh}/id_ed25519.pub"]) == "public"
+
+
+def test_a_folder_without_hosts_is_only_a_warning_as_at_home(repository):
+    files = {"common/group_vars/all.yml": "colour: red", "inv/hosts": "web1", "inv/files/.gitkeep": ""}
+    write(repository.folder, {**files, "site.yml": playbook_showing("colour")})
+    repository.sources = ["common", "inv"]
+    assert repository.in_twin(["web1"], twin_inputs(repository)) == repository.at_home()

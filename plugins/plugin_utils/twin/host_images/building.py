@@ -14,6 +14,8 @@ from typing import Any
 from ....module_utils.lab.command import LabError
 from ....module_utils.lab.image import BASE_PACKAGES, ImageStore, Recipe, layer_recipe, recipe
 from ....module_utils.lab.image_layer import Layer
+from ....module_utils.lab.root_files import read_below
+from ....module_utils.linux.dpkg import STATUS, installed_packages, package_name
 from ....module_utils.mistake import Mistake
 from ....module_utils.words import listed
 from ...cluster.twin_hosts import TwinLab
@@ -22,7 +24,7 @@ from ...images.store import Store
 from ...inputs.printable import printable
 from ...inputs.validation import InputError, Source
 from ...manual import HOST_IMAGES
-from ..downloads import AptSource
+from ..downloads import AptSource, DownloadRules
 from ..inventory import SiteInventory
 from ..way_out import proxy_of
 from . import completing, content
@@ -66,7 +68,7 @@ class HostImages:
         self._lab = lab
         self._store = store
         self._state_dir = state_dir
-        self._layers = ImageStore(state_dir, Path(tempfile.gettempdir()))
+        self._layers = ImageStore(store.folder, Path(tempfile.gettempdir()))  # only root can enter it
         self._show = show
         self._warn = warn
         self._roots: dict[str, Path] = {}
@@ -76,7 +78,7 @@ class HostImages:
         with self._as_input_error(image["from"]):
             fetched = self._store.cached(find_host_image(image["from"]), PLATFORM)
         root = self._store.unpacked / fetched.id if fetched else None
-        return self._folders(_stack(root, image, packages)) if root and root.exists() else []
+        return self._folders(self._stack(root, image, packages)) if root and root.exists() else []
 
     def ensure(self, image: ImageKeys, packages: Sequence[str], inventory: SiteInventory) -> list[Path]:
         """Return the folders of a host, topmost first, once they exist."""
@@ -85,7 +87,7 @@ class HostImages:
             self._roots[name] = self._fetch(name)
             if closed := self._closed_hosts(self._roots[name], inventory):
                 self._warn(f"The repositories of {name} are closed. {self._how_to_open(closed)}")
-        stack = _stack(self._roots[name], image, packages)
+        stack = self._stack(self._roots[name], image, packages)
         if stack.base is None:
             self._require_usable(name, stack.root, image)
             self._build(stack.top, [stack.root], [*CONFINED, "--private-network"], completing.take_as_it_is)
@@ -93,14 +95,20 @@ class HostImages:
             self._show(f"image     {name} gets what a server needs; this takes a few minutes, once")
             with self._network(name, stack.root, inventory) as options:
                 self._complete(name, stack.root, stack.base, options)
-                below = [self._layers.path(stack.base), stack.root]
-                self._build(
-                    stack.top,
-                    below,
-                    options,
-                    lambda layer, top: completing.add_with_apt(layer, top, packages),
-                )
+                self._add_tools(stack.top, [self._layers.path(stack.base), stack.root], packages, options)
+            self._warn_of_lacking(name, self._layers.path(stack.top), [*SERVER_BASE, *packages])
         return self._folders(stack)
+
+    def _stack(self, root: Path, image: ImageKeys, packages: Sequence[str]) -> _Stack:
+        """Return the recipes on a root, whose folder is named after its checksum."""
+        if not content.has_apt(root):
+            files = {"files": image.get("files", {})}
+            return _Stack(root, None, layer_recipe(recipe([], root.name, ""), [], files, is_server=True))
+        base = recipe(SERVER_BASE, root.name, "")
+        listed_only = DownloadRules([], self._lab.site.twin.downloads, (), ())
+        # Once more of its repositories are open, the image can get more.
+        base["sources"] = [source.host for source in content.repositories(root) if listed_only.opens(source)]
+        return _Stack(root, base, layer_recipe(base, packages, image, is_server=True))
 
     def _folders(self, stack: _Stack) -> list[Path]:
         return [*(self._layers.path(wanted) for wanted in (stack.top, stack.base) if wanted), stack.root]
@@ -128,6 +136,18 @@ class HostImages:
                     raise LabError(f"its open repositories have no {listed(missing)}")
 
         self._build(base, [root], options, build)
+
+    def _add_tools(
+        self, top: Recipe, below: Sequence[Path], packages: Sequence[str], options: Sequence[str]
+    ) -> None:
+        self._build(
+            top, below, options, lambda layer, wanted: completing.add_with_apt(layer, wanted, packages)
+        )
+
+    def _warn_of_lacking(self, name: str, top: Path, packages: Sequence[str]) -> None:
+        installed = installed_packages(read_below(top, STATUS))
+        if installed and (lacking := sorted(set(map(package_name, packages)) - installed)):
+            self._warn(f"The hosts from {name} lack {listed(lacking)}, which no open repository has.")
 
     def _build(
         self,
@@ -171,15 +191,6 @@ class HostImages:
 
     def _refused(self, name: str, reason: str) -> InputError:
         return Source(self._lab.file).refused(Mistake("image.from", f"{name} cannot be a host: {reason}"))
-
-
-def _stack(root: Path, image: ImageKeys, packages: Sequence[str]) -> _Stack:
-    """Return the recipes on a root, whose folder is named after its checksum."""
-    if not content.has_apt(root):
-        files = {"files": image.get("files", {})}
-        return _Stack(root, None, layer_recipe(recipe([], root.name, ""), [], files, is_server=True))
-    base = recipe(SERVER_BASE, root.name, "")
-    return _Stack(root, base, layer_recipe(base, packages, image, is_server=True))
 
 
 def _rule_for(source: AptSource) -> str:

@@ -4,13 +4,13 @@
 
 from __future__ import annotations
 
-import contextlib
+import re
 from collections.abc import Sequence
 from pathlib import Path
 
-from ....module_utils.lab.command import CommandFailed
+from ....module_utils.lab.command import LabError
 from ....module_utils.lab.image import Recipe, customise
-from ....module_utils.lab.image_layer import START_POLICY, UNITS, Layer
+from ....module_utils.lab.image_layer import INSTALL_S, START_POLICY, UNITS, Layer
 from ....module_utils.lab.root_files import path_below, vacate_below, write_below
 from ....module_utils.lab.site_node import APT_WITHOUT_PROXY
 from ....module_utils.linux.dpkg import package_name
@@ -20,6 +20,8 @@ CONTAINER_HABITS = (
     ".dockerenv", START_POLICY, "etc/apt/apt.conf.d/docker-*", "etc/dpkg/dpkg.cfg.d/docker*",
     "etc/dpkg/dpkg.cfg.d/excludes", "run/systemd/container",
 )  # fmt: skip
+REFUSAL = re.compile(r"not in twin\.downloads|access was denied|TLS fatal alert", re.IGNORECASE)
+"""How apt reports that the proxy has refused a request, over HTTP and over TLS."""
 SSH_UNITS = ("ssh.service", "sshd.service")
 
 
@@ -57,9 +59,11 @@ def take_as_it_is(layer: Layer, wanted: Recipe) -> None:
 
 
 def _update(layer: Layer) -> None:
-    """Fetch the lists of the open archives; if a closed one is needed, the installation says so."""
-    with contextlib.suppress(CommandFailed):
-        layer.apt_get("update")
+    """Fetch the lists of the open archives. Any other failure than the proxy's refusal is an error."""
+    output = layer.run("sh", "-c", "LC_ALL=C apt-get -q update 2>&1 || true", timeout_s=INSTALL_S)
+    failures = [line for line in output.splitlines() if "Failed to fetch" in line]
+    if unexpected := [line for line in failures if not REFUSAL.search(line)]:
+        raise LabError(unexpected[0])
 
 
 def _available(layer: Layer, packages: Sequence[str]) -> list[str]:

@@ -31,6 +31,7 @@ class Release:
             "distribution_major_version": self.version,
             "pkg_mgr": "apt",
             "service_mgr": "systemd",
+            "selinux": {"status": "disabled"},
         }
         return {"ansible_facts": facts, **{f"ansible_{name}": value for name, value in facts.items()}}
 
