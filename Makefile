@@ -117,7 +117,7 @@ labs: setup-dev ## The slow tests that need a large lab of their own, one lab at
 machines: setup-dev setup-vm ## Tests on virtual machines (emulated without KVM) and bare metal; needs root
 	$(MACHINES) tests/integration/machines
 
-hosts: setup-dev setup-vm ## Tests inside an emulated Debian 13 with systemd and cgroup v2; needs root (takes up to an hour)
+hosts: setup-dev setup-vm ## Tests inside an emulated Debian 13 with systemd and cgroup v2; needs root (takes hours)
 	$(PYTEST) tests/integration/hosts
 
 molecule: setup-dev ## molecule test

@@ -1,4 +1,5 @@
 ---
+release_summary: A twin no longer depends on the controller, can come from your own image, and gives your playbooks the same inventory as at home.
 major_changes:
   - "``image.from`` makes the hosts of a twin from an OCI image or a root archive; ``group_images`` does so for a group. Ubuntu and Rocky Linux are untested."
 minor_changes:
