@@ -113,6 +113,15 @@ def succeed(host, command):
     return done.stdout
 
 
+def records(host, name):
+    """Yield the JSON objects in all stored files of a name."""
+    text = host.run(f"find {SITE}/runs -name {name} -exec cat {{}} +").strip()
+    while text:
+        record, end = json.JSONDecoder().raw_decode(text)
+        yield record
+        text = text[end:].lstrip()
+
+
 @pytest.fixture(scope="module")
 def host(tmp_path_factory):
     """The controller, while its twin is up. Afterwards, `down` must leave nothing."""
@@ -146,16 +155,14 @@ def test_the_controller_forwards_swaps_and_confines_a_program_that_runs_freely_i
 
 def test_each_fault_is_proved_in_the_twin_and_its_copy_and_systemd_sees_the_oom_kills(host):
     succeed(host, f"sudo testbed grid --labs 2 --only '{COLUMNS}'")
-    texts = host.run(f"find {SITE}/runs -name results.json -exec cat {{}} \\; -printf '\\0'").split("\0")
-    faults = [fault for text in texts if text.strip() for fault in json.loads(text)["faults"]]
+    assert len(host.run("journalctl --field UNIT | grep -e -web1.service").split()) == 2
+    faults = [fault for results in records(host, "results.json") for fault in results["faults"]]
     assert {fault["type"] for fault in faults if fault["proved"]} == {"process", "pressure", "power"}
-    nodes = [
-        node
-        for fault in faults
-        if fault["type"] == "pressure"
-        for node in fault["evidence"]["nodes"].values()
-    ]
-    assert [node["figures"]["killed_by_kernel"] for node in nodes] == [1, 1]
+    exits = [ended for entry in records(host, "ledger.jsonl") for ended in entry.get("exits", ())]
+    assert {ended["id"] for ended in exits if ended["result"] == "oom-kill"} == {
+        "idle.service",
+        "pages.service",
+    }
 
 
 def test_a_gateway_that_forgets_to_forward_at_boot_fails(host):
