@@ -1774,3 +1774,99 @@ releases:
       - diagnosis.yml
       - small-faults.yml
     release_date: '2027-01-01'
+  0.28.0:
+    changes:
+      breaking_changes:
+        - A twin gives ``ansible_password`` its value if the repository reads it,
+          so a lookup in it must work inside the seal. Else set it in ``twin.arguments``.
+      bugfixes:
+        - A check that counts rows and is violated before the load no longer gets
+          the advice to run ``testbed reset``.
+        - A link in a node's files can no longer lead a write of the testbed to the
+          controller's files.
+        - A pytest suite can define ``--hosts`` or another option of testinfra in
+          its ``conftest.py``, although the testbed installs testinfra.
+        - A script for a vault's password can ask at the terminal, and the path of
+          a password may have variables such as ``$HOME``.
+        - A twin's hosts no longer inherit ``ip_forward`` and other settings of IPv4,
+          so a gateway that does not persist them fails after a reboot.
+        - A twin's playbooks got hosts and mappings in another order than at home,
+          and so could choose another primary. Deploy a running twin from scratch.
+        - A vault id whose file is missing or empty, or whose script fails, is now
+          only a warning if another id has a password, as in Ansible.
+        - Containers no longer swap on a controller with swap, where a service that
+          outgrew its node was slowed down instead of killed.
+        - Images no longer get a vendor's package source from the controller, nor
+          the wrong release if its sources name ``stable``.
+        - In a twin, ``ansible_password`` and ``ansible_ssh_pass`` were empty for
+          playbooks that read them. They still never log in.
+        - In a twin, ``inventory_file`` and ``inventory_dir`` now name the source
+          of each host, and several inventories keep the order of their ``group_vars``.
+        - In a twin, a playbook found no ``.pub`` beside ``ansible_ssh_private_key_file``.
+          It now gets the lab's public key.
+        - In a twin, the keys of mappings in an inventory file became strings, and
+          so did dates.
+        - In a twin, the services of ``image.packages`` start at boot, and ``become_method=su``
+          works.
+        - On cgroup v1, a restart after an OOM kill no longer passes ``restarts``
+          if the unit's policy covers only signals, as ``on-abort`` does.
+        - On cgroup v1, an OOM kill could take longer than its fault while the node
+          thrashed, and the kernel's second victim could be another service.
+        - On cgroup v2, an OOM kill also hits a unit that is idle or whose memory
+          is mostly cache, and its main process first.
+        - Port 22 in ``twin.downloads`` no longer keeps the playbooks from starting.
+          It has no effect, and gets a warning.
+        - The metrics of a system without a client, such as a twin's, ended when the
+          run began, so its report had no charts of CPU, memory and traffic.
+        - With a newer Ansible that masks secrets in its output, a twin took ``$REDACTED$``
+          for the inventory's values from a vault.
+        - '``testbed new`` gives each machine of a Vagrantfile its own addresses,
+          with all private networks and their netmasks, in any order of the keys.'
+        - '``testbed new`` lists Debian''s mirrors under ``downloads``, as only the
+          controller''s own sources are open. It also reads apt''s sources in files.'
+        - '``testbed new`` puts each of keepalived''s interfaces on the network of
+          its addresses, and accepts a name without a digit, such as ``lan``.'
+      major_changes:
+        - '``image.from`` makes the hosts of a twin from an OCI image or a root archive;
+          ``group_images`` does so for a group. Ubuntu and Rocky Linux are untested.'
+      minor_changes:
+        - A Molecule platform's ``image`` is the host's image. Its other keys for
+          Docker get a warning instead of an error.
+        - A header or an argument such as ``1.10``, a load such as ``10.0.0.5/health``,
+          and a check that selects ``count(*)`` each get a warning.
+        - A run before a twin's first ``testbed up`` says that this command fills
+          in the units and the load.
+        - A twin's dynamic inventory is asked once instead of twice.
+        - A twin's hosts run on as many processors as their limit needs, and get none
+          of the controller's AppArmor profiles.
+        - An ad hoc fault whose peer Ansible reaches at a loopback address, as with
+          Vagrant, says to set ``testbed_address``.
+        - In a twin, writes to ``/sys`` for huge pages and other usual tuning succeed
+          without effect, and are listed.
+        - The commands ``testbed new`` and ``testbed up`` warn about an inventory
+          file that Ansible cannot parse, and about a misspelt key that it skips.
+        - What a command writes as root into a user's project belongs to that user.
+        - '``testbed new`` follows playbooks that are named by their collection, and
+          finds the roles of that collection.'
+        - '``testbed new`` marks each address and interface name that it has guessed
+          in ``cluster.yml``.'
+        - '``testbed new`` proposes an image if a Vagrantfile or Molecule''s platforms
+          name a distribution. If they name several, it says so and chooses none.'
+        - '``testbed new`` refuses YAML whose nested aliases expand without bounds,
+          before Ansible reads it.'
+        - '``testbed new`` warns about Docker and Podman, which need ``provider: vm``,
+          about git over ssh, and about IPv6 addresses.'
+        - '``testbed up`` proposes ``provider: vm`` if a task or a unit fails because
+          Docker or Podman cannot start a container.'
+      release_summary: A twin no longer depends on the controller, can come from your
+        own image, and gives your playbooks the same inventory as at home.
+    fragments:
+      - new-reads.yml
+      - own-machine.yml
+      - same-site.yml
+    modules:
+      - description: Make the root file systems of a twin's hosts from the user's
+          images (internal)
+        name: twin_images
+        namespace: ''
+    release_date: '2027-01-02'
