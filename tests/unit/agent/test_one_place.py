@@ -15,6 +15,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems 
 
 PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
 DEFAULTS = {"scenario/workload.py": "register"}
+DOCKERS_KEYS = {"molecule_lab/description.py": "registry"}
 # Here the name is a protocol: of the sql client, or of a store as the load.
 OF_THE_CLIENT = ("system/clients.py", "project/server_address.py", "project/trial.py")
 OF_THE_LOAD = (
@@ -67,5 +68,7 @@ def test_a_name_is_used_in_its_own_place_only(names):
     for path in PLUGINS.rglob("*.py"):
         if any(word in str(path) for word in EXCEPT):
             continue
-        default = {name for end, name in (DEFAULTS | PROTOCOLS).items() if str(path).endswith(end)}
+        default = {
+            name for end, name in (DEFAULTS | DOCKERS_KEYS | PROTOCOLS).items() if str(path).endswith(end)
+        }
         assert not (named_in(path) & own) - default - {path.stem}, path

@@ -7,6 +7,7 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.ownership import hand_over
@@ -65,6 +66,9 @@ def test_a_new_project_belongs_to_the_owner_of_its_folder(tmp_path):
     owner = USER if os.geteuid() == 0 else os.geteuid()
     os.chown(tmp_path, owner, -1)
     new = [sys.executable, "-m", command.__name__, "new", "acme"]
-    subprocess.run(new, cwd=tmp_path, check=True, stdin=subprocess.DEVNULL, capture_output=True)
+    environment = {**os.environ, "PYTHONPATH": str(Path(__file__).resolve().parents[3] / ".collections")}
+    subprocess.run(
+        new, cwd=tmp_path, env=environment, check=True, stdin=subprocess.DEVNULL, capture_output=True
+    )
     assert (tmp_path / "roles/acme/system.yml").exists()
     assert {path.lstat().st_uid for path in tmp_path.rglob("*")} == {owner}
