@@ -1776,9 +1776,6 @@ releases:
     release_date: '2027-01-01'
   0.28.0:
     changes:
-      breaking_changes:
-        - A twin gives ``ansible_password`` its value if the repository reads it,
-          so a lookup in it must work inside the seal. Else set it in ``twin.arguments``.
       bugfixes:
         - A check that counts rows and is violated before the load no longer gets
           the advice to run ``testbed reset``.
@@ -1828,7 +1825,7 @@ releases:
           its addresses, and accepts a name without a digit, such as ``lan``.'
       major_changes:
         - '``image.from`` makes the hosts of a twin from an OCI image or a root archive;
-          ``group_images`` does so for a group. Ubuntu and Rocky Linux are untested.'
+          ``group_image`` does so for a group. Ubuntu and Rocky Linux are untested.'
       minor_changes:
         - A Molecule platform's ``image`` is the host's image. Its other keys for
           Docker get a warning instead of an error.

@@ -58,7 +58,7 @@ CONGESTION_CONTROL = "net/ipv4/tcp_congestion_control"
 ALGORITHMS = ("bbr", "bic", "cdg", "cubic", "dctcp", "highspeed", "htcp", "hybla", "illinois", "westwood")
 CONFIGURATION_FOLDERS = ("etc", "run", "usr/local/lib", "usr/lib")
 # Every host of Debian, Ubuntu or Red Hat has some of these files; what they set is no wish of the user.
-DEBIAN_FILES = (
+DISTRIBUTION_FILES = (
     "10-bufferbloat.conf", "10-console-messages.conf", "10-coredump-debian.conf",
     "10-default-yama-scope.conf", "10-kernel-hardening.conf", "10-magic-sysrq.conf", "10-map-count.conf",
     "10-ptrace.conf", "10-zeropage.conf", "50-coredump.conf", "50-default.conf",
@@ -163,7 +163,7 @@ class Kernel:
     def remember_configuration(self) -> None:
         """Keep those settings of sysctl.d that systemd-sysctl has skipped."""
         for path in self.configuration_files("sysctl.d"):
-            lines = [] if path.name in DEBIAN_FILES else _text(path).splitlines()
+            lines = [] if path.name in DISTRIBUTION_FILES else _text(path).splitlines()
             for name, value, _may_fail in filter(None, map(parse_assignment, lines)):
                 if self.is_shared(key_of(name), value):
                     self.remember(key_of(name), value)

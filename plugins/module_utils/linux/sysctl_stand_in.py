@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Callable, Optional
 
 from .kernel_settings import (
-    DEBIAN_FILES,
+    DISTRIBUTION_FILES,
     STAND_INS,
     Assignment,
     Kernel,
@@ -97,12 +97,12 @@ class Sysctl:
             return _fail(f'cannot open "{file}": {error.strerror}')
         if is_announced and "-q" not in self._options:
             print(f"* Applying {file} ...", flush=True)
-        is_debians = Path(file).name in DEBIAN_FILES
+        is_distributions = Path(file).name in DISTRIBUTION_FILES
         statuses = [0]
         for assignment in filter(None, map(parse_assignment, text.splitlines())):
             if not re.search(self._options.get("-r", ""), assignment.name):
                 continue
-            if is_debians and not is_own(key_of(assignment.name)):
+            if is_distributions and not is_own(key_of(assignment.name)):
                 continue
             status = max(self._set(match) for match in self._matches(assignment))
             statuses.append(0 if assignment.may_fail else status)

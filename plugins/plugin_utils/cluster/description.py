@@ -30,7 +30,8 @@ from ..inputs.validation import Source, parse_model
 from . import baremetal as cluster_baremetal
 from . import vm as cluster_vm
 from .attach import Attach, attach_problems
-from .image import BASES, Image, contradiction, merged
+from .image import Image, merged
+from .image_problems import image_problems
 from .link_spec import Kind, LinkOrPair, NetworkLatency
 from .site import KeyName, Site, keys_without_twin, lay_out_site
 from .subnet import Subnet
@@ -220,7 +221,7 @@ class Cluster(HandWritten):
     """The software of the nodes.
     Default: Debian 12
     """
-    group_images: dict[GroupName, Image] = Field(default={})
+    group_image: dict[GroupName, Image] = Field(default={})
     """The `image` of the nodes in some groups, such as `{db: {from: "ubuntu:24.04"}}`. Each key replaces that
     of the cluster.
     """
@@ -373,13 +374,13 @@ class Cluster(HandWritten):
         """Every `image` in the description, by its key."""
         return {
             "image": self.image,
-            **{f"group_images.{group}": image for group, image in self.group_images.items()},
+            **{f"group_image.{group}": image for group, image in self.group_image.items()},
             **{f"nodes[{place}].image": node.image for place, node in enumerate(self.nodes)},
         }
 
     def images_of_groups(self, node: NodeSpec) -> dict[str, Image]:
         """Return the images of a node's groups, by group."""
-        return {group: image for group, image in self.group_images.items() if group in node.groups}
+        return {group: image for group, image in self.group_image.items() if group in node.groups}
 
     def image_of(self, node: NodeSpec) -> dict[str, Any]:
         """Return the keys of `image` that hold for a node."""
@@ -431,7 +432,7 @@ def parse_cluster(
     for i, node in enumerate(cluster.nodes):
         problems += _unknown_applications(f"nodes[{i}].applications", node.applications or [], applications)
         problems += _foreign_overrides(f"nodes[{i}].config_overrides", node, cluster)
-    problems += _image_problems(cluster, folder)
+    problems += image_problems(cluster, folder)
     names = [short_name(name) for name in cluster.system_names()]
     for name in sorted({name for name in names if names.count(name) > 1}):
         problems.append(Mistake("applications", given=f"several systems named {name!r}", allowed="one"))
@@ -439,33 +440,6 @@ def parse_cluster(
         where = source if isinstance(source, Source) else Source(source)
         raise where.refused(problems)
     return cluster
-
-
-def _image_problems(cluster: Cluster, folder: Path) -> Iterator[Mistake]:
-    yield from _group_image_problems(cluster)
-    for key, image in cluster.images.items():
-        if image.given and (cluster.provider == "baremetal" or (cluster.vm and cluster.vm.image)):
-            yield Mistake(key, given="for bare metal or with vm.image", allowed="where the testbed builds it")
-        elif (image.debs or image.files) and cluster.vm and cluster.vm.hypervisor:
-            yield Mistake(key, given="local files for a remote hypervisor", allowed="sources and packages")
-        elif image.from_ and not (cluster.twin and cluster.provider == "container"):
-            yield Mistake(f"{key}.from", given=quoted(image.from_), allowed="only in a twin of containers")
-        elif key != "image" and image.given.keys() >= BASES:
-            yield Mistake(key, given="from and release", allowed="one of them")
-        else:
-            yield from (problem.under(key) for problem in image.locate(folder))
-
-
-def _group_image_problems(cluster: Cluster) -> Iterator[Mistake]:
-    groups = cluster.node_groups()
-    yield from (
-        not_among("group_images", name, groups) for name in cluster.group_images if name not in groups
-    )
-    for node in cluster.nodes:
-        if clash := contradiction(cluster.images_of_groups(node)):
-            one, other, key = clash
-            given = f"a different {key} for {one} and {other}, which both have {node.name}"
-            yield Mistake("group_images", given=given, allowed="one for each node")
 
 
 def _unknown_applications(key: str, given: list[str], applications: set[str]) -> list[Mistake]:

@@ -5,8 +5,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
-from itertools import combinations
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Annotated, Any, Literal
 
@@ -93,13 +92,3 @@ def merged(images: Iterable[Image]) -> dict[str, Any]:
     if "from" in keys:
         keys.pop("release", None)
     return keys
-
-
-def contradiction(images: Mapping[str, Image]) -> tuple[str, str, str] | None:
-    """Return two groups whose images differ in a key that both have, and that key."""
-    for (one, first), (other, second) in combinations(images.items(), 2):
-        for key in first.given:
-            rivals = BASES if key in BASES else {key}
-            if rivals & second.given.keys() and first.given[key] != second.given.get(key):
-                return one, other, key
-    return None

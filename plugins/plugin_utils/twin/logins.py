@@ -36,6 +36,9 @@ CLEARED_VARIABLES = (
 )  # fmt: skip
 _COMMENT = re.compile(r"^[ \t]*#.*", re.MULTILINE)
 # The name of a password, unless a value follows it, as in YAML, JSON or INI.
+LOCAL_LOOKUPS = {"dict", "env", "file", "fileglob", "first_found", "ini", "password", "template", "vars"}
+"""The lookups that work inside the seal as they do at home."""
+_LOOKUP = re.compile(r"\b(?:lookup|query|q)\(\s*\\?[\"']([\w.]+)")
 _READ_PASSWORD = re.compile(rf"""\b({"|".join(PASSWORD_VARIABLES)})\b(?!["']?[ \t]*(?::|=[^=]))""")
 ENVIRONMENT = {
     "ANSIBLE_TRANSPORT": "ssh",
@@ -79,9 +82,13 @@ def passwords_read_by(texts: Iterable[str]) -> list[str]:
     """Return the variables for a login's password that some text reads, and does not only set. Pure.
 
     Only these keep their values. Ansible resolves a password for every login, and one that comes from a
-    store outside the seal would then fail a playbook that has no need of it.
+    store outside the seal would fail them all. So none is kept if any text has a lookup that may ask one.
     """
-    return sorted({name for text in texts for name in _READ_PASSWORD.findall(_COMMENT.sub("", text))})
+    codes = [_COMMENT.sub("", text) for text in texts]
+    lookups = {name.rpartition(".")[2] for code in codes for name in _LOOKUP.findall(code)}
+    if lookups - LOCAL_LOOKUPS:
+        return []
+    return sorted({name for code in codes for name in _READ_PASSWORD.findall(code)})
 
 
 def root_login(lab: LabPaths, lab_address: str) -> list[str]:

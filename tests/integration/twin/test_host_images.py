@@ -47,14 +47,14 @@ FAULTS = [
 OOM_KILL = {"type": "pressure", "resource": "oom", "nodes": ["web1"], "at": "2s", "for": "5s"}
 
 
-def write_project(folder, group_images, downloads=(DOWNLOAD,)):
+def write_project(folder, group_image, downloads=(DOWNLOAD,)):
     twin = {
         "plugin": "foundation.testbed.cluster",
         "testbed_id": NAME,
         "subnet": "10.77.144.0/24",
         "applications": [NAME],
         "partition_tolerance": 1,
-        "group_images": group_images,
+        "group_image": group_image,
         "twin": {
             "inventories": "hosts",
             "playbooks": "site.yml",
@@ -161,7 +161,7 @@ def test_a_policy_that_does_not_cover_an_oom_kill_never_passes(site):
 def test_a_repository_that_is_not_listed_is_closed(site):
     folder = site[0]
     described = yaml.safe_load((folder / f"inventories/{NAME}/cluster.yml").read_text())
-    write_project(folder, described["group_images"], downloads=[])
+    write_project(folder, described["group_image"], downloads=[])
     on(site, "web1", "rpm -e pages; dnf clean all")
     output = call(folder, "up", "-i", NAME, status=2)
     assert any("To open them" in line and line.endswith(DOWNLOAD) for line in output.splitlines())

@@ -143,7 +143,7 @@ def test_a_mistake_is_one_clear_line(change, key, given, allowed):
     assert given in line.removeprefix(f"cluster.yml: {key}: ")
     assert allowed in line
     assert "\n" not in line
-    assert len(line) < 420
+    assert len(line) < 400
 
 
 def test_a_node_is_named_as_a_host_and_a_system_as_a_role():

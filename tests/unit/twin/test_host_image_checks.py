@@ -37,7 +37,7 @@ def images(folder, **keys):
 
 
 def test_a_group_replaces_the_clusters_distribution_and_keeps_its_other_keys(tmp_path):
-    given = images(tmp_path, image=UBUNTU | {"packages": "jq"}, group_images={"db": {"release": "trixie"}})
+    given = images(tmp_path, image=UBUNTU | {"packages": "jq"}, group_image={"db": {"release": "trixie"}})
     debian = {"release": "trixie", "packages": ["jq"]}
     assert given == [UBUNTU | {"packages": ["jq"]}, debian, debian]
 
@@ -57,10 +57,10 @@ def test_a_file_is_found_from_the_inventorys_folder(tmp_path, form):
         ({"image": {"from": "--help"}}, "image.from"),
         ({"image": UBUNTU, "provider": "vm"}, "image.from"),
         ({"image": UBUNTU, "twin": None, "node_count": 3}, "image.from"),
-        ({"group_images": {"dbs": UBUNTU}}, "group_images"),
-        ({"group_images": {"db": UBUNTU | {"release": "trixie"}}}, "group_images.db"),
-        ({"group_images": {"db": UBUNTU, "web": {"from": "ubuntu:22.04"}}}, "group_images"),
-        ({"group_images": {"db": UBUNTU, "web": {"release": "trixie"}}}, "group_images"),
+        ({"group_image": {"dbs": UBUNTU}}, "group_image"),
+        ({"group_image": {"db": UBUNTU | {"release": "trixie"}}}, "group_image.db"),
+        ({"group_image": {"db": UBUNTU, "web": {"from": "ubuntu:22.04"}}}, "group_image"),
+        ({"group_image": {"db": UBUNTU, "web": {"release": "trixie"}}}, "group_image"),
     ],
 )
 def test_an_image_that_could_not_take_effect_is_one_error(tmp_path, keys, key):

@@ -295,7 +295,7 @@ def test_debian_13_has_its_own_python():
             "Debian 13 (Vagrantfile:3) and Rocky",
         ),
         ({"Vagrantfile": box("debian/trixie64") + box("acme/base")}, "and acme/base (Vagrantfile:7)"),
-        ({"molecule/a/molecule.yml": molecule("ubuntu:22.04", "ubuntu:24.04")}, "group_images"),
+        ({"molecule/a/molecule.yml": molecule("ubuntu:22.04", "ubuntu:24.04")}, "group_image"),
         ({"Vagrantfile": box("acme/base")}, "acme/base (Vagrantfile:3)"),
     ],
 )

@@ -81,7 +81,7 @@ def _has_own_images(cluster: dict[str, Any]) -> bool:
     nodes = cluster["nodes"] if isinstance(cluster.get("nodes"), list) else []
     images = [_mapping(part).get("image") for part in (cluster, *nodes)]
     return any(
-        _mapping(image).get("from") for image in (*images, *_mapping(cluster.get("group_images")).values())
+        _mapping(image).get("from") for image in (*images, *_mapping(cluster.get("group_image")).values())
     )
 
 

@@ -156,7 +156,7 @@ class Distributions:
         elif len(named) > 1:
             yield (
                 f"{start} No image was chosen, as these differ. "
-                f"Set image.from for all hosts, for a node, or under group_images: {MANUAL}."
+                f"Set image.from for all hosts, for a node, or under group_image: {MANUAL}."
             )
         else:
             yield f"{start} If yours run something else, set image.from: {MANUAL}."
