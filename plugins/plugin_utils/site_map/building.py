@@ -189,11 +189,16 @@ def is_unix(port: str) -> bool:
     return not port[:1].isdigit()
 
 
+def counts_wakeups(flow: Flow) -> bool:
+    """Return whether a flow has no known caller, and stands for all wakeups of a unit with a Unix socket."""
+    return is_unix(flow.port) and not flow.caller.unit
+
+
 def _is_only_a_guess(flow: Flow, flows: Collection[Flow]) -> bool:
     """Return whether a flow stands for a unit's wakeups, which do not grow or have another cause."""
-    if flow.caller.unit or not is_unix(flow.port):
+    if not counts_wakeups(flow):
         return False
     place = (flow.callee.host, flow.callee.unit)
-    others = (other for other in flows if other.grows and (other.caller.unit or not is_unix(other.port)))
+    others = (other for other in flows if other.grows and not counts_wakeups(other))
     ends = (end for other in others for end in (other.caller, other.callee))
     return not flow.grows or any((end.host, end.unit) == place for end in ends)

@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from ...module_utils.services import ACTIVE, PeerGroup
 from ..records.site_map import End, Flow, SiteMap
+from .building import counts_wakeups
 
 ON_THE_WAY = 0.25
 """A host is on the way of the load if it gets this share of what the busiest host of its group gets."""
@@ -95,7 +96,11 @@ def roles_of(site_map: SiteMap, group: PeerGroup) -> Roles:
         return Roles(Kind.HIDDEN, loaded, has_peers=True)
     if not site_map.has_load and any(is_in(listener.end, group) for listener in site_map.listeners):
         return Roles(Kind.HIDDEN)
-    return Roles(Kind.SPLIT, loaded) if 0 < len(loaded) < len(group.nodes) else Roles(Kind.ALIKE)
+    if len(loaded) in (0, len(group.nodes)):
+        return Roles(Kind.ALIKE)
+    if all(map(counts_wakeups, requests_to(site_map, group))):  # a unit's own work also wakes it
+        return Roles(Kind.HIDDEN, loaded)
+    return Roles(Kind.SPLIT, loaded)
 
 
 def has_lost_role(site_map: SiteMap, group: PeerGroup, role: str, node: str) -> bool:
