@@ -60,9 +60,12 @@ class Effect:
         return _process_units.being_stopped(self.before, self.now)
 
     def of_signal(self, may_be_survived: bool) -> Proof:
-        """Check that the processes have ended after a single signal."""
-        done = self.hits.count > 0 and not self.alive
-        return {"present": done or may_be_survived, "effective": done}
+        """Check that the processes have ended after a single signal.
+
+        A process that waits for the disk dies only afterwards, but runs no further after SIGKILL.
+        """
+        has_hit = self.hits.count > 0
+        return {"present": has_hit or may_be_survived, "effective": has_hit and not self.alive}
 
     def of_hold(self, stopping: list[str], still_at_work: Iterable[Process], lacks_ban: bool) -> Proof:
         """Check that the units are down or `stopping` because of the fault, and that nothing starts them."""

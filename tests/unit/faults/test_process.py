@@ -262,6 +262,17 @@ def test_what_was_stopped_before_stays_stopped(sleeper, tmp_path, monkeypatch):
     assert state_of(sleeper) == "T"
 
 
+def test_a_kill_is_in_place_but_without_effect_while_its_process_waits_for_the_disk(
+    tmp_path, monkeypatch, sleeper
+):
+    killed = fault(tmp_path, monkeypatch, action="kill", pattern=SLEEPER)
+    killed.apply()
+    monkeypatch.setattr(killed.hits, "alive", lambda: 1)
+    result = killed.evidence()
+    assert (result["present"], result["effective"]) == (True, False)
+    killed.revert(killed.undo())
+
+
 def test_a_kill_that_hit_nobody_is_no_kill(tmp_path, monkeypatch):
     killed = fault(tmp_path, monkeypatch, action="kill", pattern="tb-unit-test-nobody-is-called-so")
     killed.apply()
