@@ -85,6 +85,6 @@ def _on_each(nodes: Iterable[Node], work: Callable[[Node], None]) -> None:
 
 
 def _await_ssh(node: Node, address: str) -> None:
-    wait_until(lambda: answers_ssh(address, 0.2) or not node.running(), BOOT_S, 0.1)
-    if not answers_ssh(address):
+    has_settled = wait_until(lambda: answers_ssh(address, 0.2) or not node.running(), BOOT_S, 0.1)
+    if not (has_settled and node.running()):
         raise LabError(f"{node.name} has not booted from its restored disk; see {node.paths.console}")

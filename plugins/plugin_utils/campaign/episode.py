@@ -301,7 +301,7 @@ class Lab:
         try:  # this also helps a host that has not answered
             return self.twin.reset(run.plan.scenario.system, run.plan.role_variables)
         except (LabError, OSError) as error:
-            problem = f"the deployed state was not restored: {printable(error)}"
+            problem = f"The deployed state was not restored: {printable(error)}"
             if self.is_copy:  # a new copy is as quick as another try
                 raise LabUnusable(problem, ExitStatus.TESTBED_FAILED) from None
             return [problem]
