@@ -136,6 +136,8 @@ class Outcome(BaseModel):
     """For how long two hosts held one floating address, if that was worth a note."""
     was_still_stopping: bool = False
     """Whether systemd was still stopping a unit at a heal, so that its outage may come later."""
+    late_s: float = 0.0
+    """By how much an unproved fault began late, at most. A reboot begins once its host has shut down."""
     redeployed: Redeployed | None = None
     began_in_outage: bool = False
     """Whether the site was already down when the first fault came."""
@@ -226,6 +228,7 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
         calls=calls_in(results), began_in_outage=any(outage.began_before for outage in results.outages),
         lab_share=results.machine.lab if results.machine else 0.0,
         starvation=_starvation(results), was_still_stopping=_was_still_stopping(results),
+        late_s=max((fault.late_ms or 0.0 for fault in results.faults if not fault.proved), default=0) / 1000,
         refused=_missed_faults(results), site_map=records.maps.loaded if records.maps else None,
         lost=sum(loss.count for loss in results.losses),
         losses=sorted(results.losses, key=lambda loss: -loss.count)[:MAX_LOSSES],

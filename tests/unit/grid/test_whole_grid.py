@@ -91,6 +91,18 @@ def test_a_unit_that_is_slow_to_stop_is_measured_by_holding_the_fault():
     assert grid.cell("lb/haproxy", "stopped").text == "2.0 s"
 
 
+@pytest.mark.parametrize("shutdown_s", [11.4, 15.9, 91.0])
+def test_a_reboot_is_repeated_for_longer_if_its_host_is_slow_to_shut_down(shutdown_s):
+    def slow(said, job):
+        if "rebooted" in said and job.about.plan.faults[0].for_ms < 1000 * shutdown_s:
+            return {"void": "unproved fault", "late_s": shutdown_s}
+        return {}
+
+    grid = Simulation(space_of(only=["cache", "rebooted"]), changed=slow)
+    assert grid.cell("cache", "rebooted").state == CellState.HELD
+    assert [job.heal_from_s for job in grid.runs("rebooted")] == [None, None]
+
+
 @pytest.mark.parametrize("how", ["exempt", "attached"])
 def test_no_fault_is_held_on_a_known_single_point_or_without_consent(how):
     space = space_of(site(outage={"exempt": ["lb/haproxy"] if how == "exempt" else []}), PAUSED)
@@ -238,21 +250,19 @@ def test_a_first_reset_that_fails_is_repeated_even_if_no_cell_needs_one():
     assert grid.cell("all hosts", "cold start").state == CellState.BROKEN
 
 
-def test_a_lab_that_is_reset_anyway_gets_the_playbooks_and_the_repeats_and_another_lab_goes_on_without():
+def test_the_playbooks_begin_at_once_and_a_lab_that_is_reset_anyway_gets_the_repeats():
     class TwoLabs(Simulation):
         def carry_out(self, work, _interrupted):
             while not self.runs("paused"):
                 self.jobs.append(work.next_job([], needs_reset=False))
                 work.record(self.jobs[-1], self.outcome(self.jobs[-1]), None)
-            self.jobs.clear()
-            for needs_reset in (False, True, True):
-                self.jobs.append(work.next_job(self.jobs, needs_reset))
+            self.jobs += [work.next_job([], needs_reset=False)]
+            self.jobs += [work.next_job(self.jobs[-1:], needs_reset=True)]
 
-    goes_on, first, second = TwoLabs(space_of(), when_paused(35.0)).jobs
+    _no_fault, _measure, *others, goes_on, after_reset = TwoLabs(space_of(), when_paused(35.0)).jobs
+    assert others[0].runs_playbooks
     assert goes_on.chain > 1
-    assert not goes_on.runs_playbooks
-    assert first.runs_playbooks
-    assert second.about.trial.purpose == "recheck"
+    assert after_reset.about.trial.purpose == "recheck"
 
 
 def test_only_one_cell_at_a_time_runs_the_playbooks():

@@ -28,6 +28,8 @@ LEAST_HOLD_MS = 7000
 """A held fault outlasts the usual heal by so much, as its outage may begin just before that."""
 CLEAR_FACTOR = 2
 """An outage of so many times the usual fault is excused only on a severely starved machine."""
+LATE_MARGIN = 1.25
+"""A fault that began only after its planned end is repeated for at least so many times that delay."""
 NEAR_SHARE = 0.5
 MOMENTS = 3
 """The runs of a cell that has come near its limit."""
@@ -76,8 +78,15 @@ def _next_plan(cell: GridCell, usual: FaultPlan, progress: CellProgress, space: 
         return _plan_at_other_moment(progress, usual, space)
     if awaits_takeover(cell, space):
         return _held(usual, space)
-    too_short = [episode for episode in progress.void if episode.outcome.void == Doubt.UNDECIDED]
-    return plan_of(cell, space, stretch=1 + len(too_short))
+    return plan_of(cell, space, _stretch(progress, usual))
+
+
+def _stretch(progress: CellProgress, usual: FaultPlan) -> int:
+    """Return by what factor a cell's `usual` plan must be longer, as its void runs were too short."""
+    undecided = [episode for episode in progress.void if episode.outcome.void == Doubt.UNDECIDED]
+    late_ms = 1000 * LATE_MARGIN * max((episode.outcome.late_s for episode in progress.void), default=0.0)
+    missed_lengths = max((int(late_ms // fault.for_ms) for fault in usual.faults), default=0)
+    return 1 + len(undecided) + missed_lengths
 
 
 def _plan_to_hold(progress: CellProgress, usual: FaultPlan, space: Space) -> FaultPlan | None:
@@ -105,6 +114,8 @@ def _plan_to_confirm(failure: Episode, usual: FaultPlan, space: Space) -> FaultP
 def _is_held(plan: FaultPlan, usual: FaultPlan, space: Space) -> bool:
     """Return whether a cell's plan holds its last fault until the site serves again."""
     if not (space.profile.finishes_grid and plan.faults):
+        return False
+    if not space.choices[plan.faults[-1].variant].kind.on_node:
         return False
     return plan.faults[-1].for_ms == _held(usual, space).faults[-1].for_ms > usual.faults[-1].for_ms
 

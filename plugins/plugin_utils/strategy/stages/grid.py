@@ -24,8 +24,8 @@ class _CellRank(NamedTuple):
     """A cell's place in the queue; the lowest rank runs first."""
 
     stops_other_labs: bool
-    suits_another_lab: bool
     is_without_playbooks: bool
+    suits_another_lab: bool
     can_wait: bool
     is_optional: bool
     is_short: bool
@@ -155,9 +155,9 @@ class Grid:
     def _rank(self, cell: GridCell, slot: Slot) -> _CellRank:
         """Put a new failure first. Void runs wait, as their cause may pass.
 
-        A grid that will be finished is planned for the shortest time. A lab that is reset anyway gets the
-        runs that need a reset, and the other labs go on without one. The playbook cells begin early, as they
-        run one at a time. The longer cells of each group go first, so that none is left alone at the end.
+        A grid that will be finished is planned for the shortest time. The playbook cells begin at once, as
+        they are long and run one at a time. A lab that is reset anyway gets the other runs that need a reset.
+        The longer cells of each group go first, so that none is left alone at the end.
         """
         finishes_grid = self._space.profile.finishes_grid
         saves_resets = finishes_grid and self._space.profile.resets_system
@@ -168,8 +168,8 @@ class Grid:
         is_long = len(cell.hits) != 1 or cell.table in ("playbook", "site")
         return _CellRank(
             stops_other_labs=is_suspected and finishes_grid,
-            suits_another_lab=saves_resets and _needs_reset(cell, self._next_run(cell)) != slot.needs_reset,
             is_without_playbooks=saves_resets and cell.table != "playbook",
+            suits_another_lab=saves_resets and _needs_reset(cell, self._next_run(cell)) != slot.needs_reset,
             can_wait=not has_just_failed,
             is_short=finishes_grid and not is_long,
             is_optional=not cell.is_needed,
