@@ -48,6 +48,8 @@ def read_inventory(inventory: InventoryData | None = None, **keys: Any) -> dict[
     """Write `cluster.yml` in the current folder, and return the variables that Ansible gets from it."""
     cluster = {"testbed_id": "t", "subnet": "10.0.0.0/24", "node_count": 2, "applications": [SYSTEM], **keys}
     cluster.setdefault("plugin", "foundation.testbed.cluster")
+    if isinstance(keys.get("twin"), dict):  # the default would be the folders of all other tests
+        cluster["twin"] = {"folder": ".", **keys["twin"]}
     Path("cluster.yml").write_text(yaml.safe_dump(cluster, sort_keys=False))
     inventory = inventory or InventoryData()
     InventoryModule().parse(inventory, DataLoader(), "cluster.yml")

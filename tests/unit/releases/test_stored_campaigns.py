@@ -131,7 +131,7 @@ def test_resuming_keeps_a_finding_and_its_records_even_if_it_never_fails_again()
 
 def test_resuming_restarts_unfinished_shrinking_from_the_plan_of_the_finding():
     (before,) = Summary.read(campaign(FAILING)).findings
-    folder, after = resume(FAILING, HAS_A_CUT, 150)
+    folder, after = resume(FAILING, HAS_A_CUT, 75)
     first = journal.read_episodes(folder)[after.inherited.episodes]
     assert [f"{each.variant}-{each.number}" for each in first.plan.faults] == [
         each.id for each in before.faults
