@@ -8,6 +8,7 @@ BUDGET ?= 4m
 CONTEXT ?= feature
 PIPELINE ?= pipeline.yml
 PYTEST_ARGS ?=
+PART ?= 1/1
 BENCH ?=
 ARGS ?=
 PYTHON ?= python3
@@ -24,11 +25,10 @@ export TESTBED_COMMAND := $(strip make $(MAKECMDGOALS) $(MAKEOVERRIDES))
 TESTBED = TESTBED_INVENTORY=$(INVENTORY) PYTHONPATH="$(CURDIR)/.collections" python -m ansible_collections.foundation.testbed.plugins.plugin_utils.project.command
 PYTEST = mkdir -p .cache/tmp && PYTHONPATH=.collections pytest -p no:pytest-ansible -o cache_dir=.cache/tests/$@ --basetemp=.cache/tmp/$@ --report-log=.cache/tests/$@.jsonl $(PYTEST_ARGS)
 LABS := --timeout=900 --ignore tests/integration/machines --ignore tests/integration/hosts tests/integration
-# Beside another lab, the outages that these tests expect count as unknown: the machine may be the cause.
-ALONE := tests/integration/labs tests/integration/twin
 MACHINES = $(PYTEST) --timeout=1800
 # One worker more than CPUs, as many tests wait.
-UNIT = $(PYTEST) --timeout=900 --numprocesses $$(($$(nproc) + 1)) --dist worksteal tests/unit
+WORKERS = --numprocesses $$(($$(nproc) + 1))
+UNIT = $(PYTEST) --timeout=900 $(WORKERS) --dist worksteal tests/unit
 # Ctrl-C ends molecule before it cleans up.
 MOLECULE = molecule test -s $(1) || { molecule destroy -s $(1); exit 1; }
 # make calls every status but 0 an error, even that of a search that has done its job.
@@ -89,7 +89,7 @@ test-all: setup-dev ## Run all tests; resumes after an interruption (takes hours
 	python tests/suite.py --resume nodes lint unit-all browser --then molecule-all slow labs machines hosts bench-faults
 
 test-labs: export PASSED_LAB_TESTS = $(CURDIR)/.cache/tests/passed-lab-tests.txt
-test-labs: setup-dev ## Run the slow lab tests that need no virtual machine; resumes until all have passed (takes hours)
+test-labs: setup-dev ## Run the slow lab tests that need no virtual machine; resumes until all have passed (takes hours; PART=2/7)
 	python tests/suite.py slow --then labs
 	rm $(PASSED_LAB_TESTS)
 
@@ -108,11 +108,11 @@ browser: setup-dev ## Test the reports in headless Chromium
 nodes: setup-dev ## Tests on real nodes, in several labs at once; needs root
 	$(PYTEST) -m "not slow" --numprocesses 3 $(LABS)
 
-slow: setup-dev ## The slow tests on real nodes
-	$(PYTEST) -m slow --numprocesses 2 $(addprefix --ignore=,$(ALONE)) $(LABS)
+slow: setup-dev ## The slow tests on real nodes, in several labs at once
+	$(PYTEST) -m "slow and not alone" --part $(PART) $(WORKERS) --maxprocesses 6 $(LABS)
 
-labs: setup-dev ## The slow tests that need a large lab of their own, one lab at a time
-	$(PYTEST) -m slow --timeout=900 $(ALONE)
+labs: setup-dev ## The slow tests that need the whole machine
+	$(PYTEST) -m alone --part $(PART) $(LABS)
 
 machines: setup-dev setup-vm ## Tests on virtual machines (emulated without KVM) and bare metal; needs root
 	$(MACHINES) tests/integration/machines

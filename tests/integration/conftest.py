@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.foundation.testbed.tests.support.resuming import Resuming
+from ansible_collections.foundation.testbed.tests.support.rotation import Part
 from support import HERE, NODES, Lab, deployed, own_inventory, running_labs
 from xdist.scheduler import LoadScopeScheduling
 
@@ -39,6 +40,7 @@ def pytest_xdist_make_scheduler(config, log):
 
 def pytest_configure(config):
     config.labs_before = running_labs()
+    config.pluginmanager.register(config.getoption("part"))
     if record := os.environ.get("PASSED_LAB_TESTS"):
         config.pluginmanager.register(Resuming(Path(record), is_worker=hasattr(config, "workerinput")))
 
@@ -59,6 +61,7 @@ def pytest_addoption(parser):
     parser.addoption(
         "--inventory", type=Path, help="folder of a lab that stands: it is used as it is, and left standing"
     )
+    parser.addoption("--part", type=Part, default="1/1", help="run only this part of the files, such as 2/7")
 
 
 @pytest.fixture(scope="session")

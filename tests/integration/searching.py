@@ -10,6 +10,7 @@ import subprocess
 
 import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.paths import AGENT
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from support import NODES, PLAYBOOK_TIMEOUT_S, ROOT, wait_until
 
 
@@ -37,6 +38,9 @@ class Searching:
     @property
     def output(self):
         return (self.folder / "output").read_text()
+
+    def summary(self):
+        return Summary.read_file(max(self.folder.glob("*/campaign.json")))
 
     def episodes(self):
         texts = (path.read_text() for path in self.folder.glob("*/episodes.jsonl"))

@@ -10,6 +10,7 @@ import shutil
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.tests.support.oci_images import debian_layers, write_image
+from judging import last_campaign
 from own_project import call, cluster
 from support import ROOT
 
@@ -61,19 +62,18 @@ def run(folder, load, status, conditions=()):
     return checks
 
 
-@pytest.mark.parametrize(("defect", "state"), [("loses", "missing"), ("doubles", "there 2 times")])
-def test_one_lost_or_doubled_order_fails_and_the_story_has_its_request(project, defect, state):
+@pytest.mark.parametrize("defect", ["loses", "doubles"])
+def test_one_lost_or_doubled_order_fails_and_the_story_has_its_request(project, defect):
     for check in run(project, curl(defect), 10):
         _totals, violation = check["output"].splitlines()
-        assert f"-7 is {state} (acknowledged at " in violation
+        assert violation.split()[0].endswith("-7")
     page = (project / "runs/latest/report.html").read_text()
-    assert "-7 was acknowledged" in page
     assert "&lt;b&gt;stored&lt;/b&gt; 7" in page
 
 
-@pytest.mark.parametrize(("defect", "reason"), [("truncates", "truncated"), ("refuses", "nothing was ack")])
-def test_truncated_ids_or_no_success_decide_nothing(project, defect, reason):
-    assert all(reason in check["reason"] for check in run(project, curl(defect), 11))
+@pytest.mark.parametrize("defect", ["truncates", "refuses"])
+def test_truncated_ids_or_no_success_decide_nothing(project, defect):
+    assert {check["verdict"] for check in run(project, curl(defect), 11)} == {"unknown"}
 
 
 def test_a_correct_server_passes_with_failed_commands_of_several_hosts_and_users(project):
@@ -86,5 +86,5 @@ def test_a_search_notices_the_loss_of_what_an_earlier_episode_has_acknowledged(p
     edit(
         project / "scenarios/told_killed.yml", search={"faults": ["pause"], "episode": "4s", "max_faults": 1}
     )
-    output = call(project, "search", "told_killed", "--budget", "40s", status=10)
-    assert "of an earlier episode" in " ".join(output.split())
+    call(project, "search", "told_killed", "--budget", "40s", status=10)
+    assert any(finding.is_of_check and finding.chained > 1 for finding in last_campaign(project).findings)

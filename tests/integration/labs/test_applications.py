@@ -11,8 +11,10 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Doubt
 from ansible_collections.foundation.testbed.tests.support.oci_images import debian_layers, write_image
 from ansible_collections.foundation.testbed.tests.support.shop_image import SHOP, write_shop_image
+from judging import assert_judged, last_results
 from own_project import call, cluster
 from support import ROOT
 
@@ -47,7 +49,8 @@ def test_the_shop_violates_its_checks_unless_it_is_corrected(tmp_path):
         checks = run(folder, "shop_corrected", 10)[1]
         assert failed(checks) == {"every order is charged", "no order is charged twice"}
         assert "accepted order" in (folder / "runs/latest/report.html").read_text()
-        assert "violated before any load" in run(folder, "shop_corrected", 11)[0]["reasons"][0]
+        run(folder, "shop_corrected", 11)  # its checks are still violated
+        assert_judged(last_results(folder), "ending", "unknown")
 
 
 @pytest.fixture(scope="module")
@@ -133,12 +136,14 @@ def test_checks_that_cannot_ask_during_a_fault_pass_under_an_endless_load(counte
 
 
 def test_a_command_that_sends_nothing_is_no_load(counter):
-    assert "sent nothing" in run_counter(counter, 11, load="sleep 1")[0]["reasons"][0]
+    assert run_counter(counter, 11, load="sleep 1")[0]["load"]["ok"] > 0
+    assert_judged(last_results(counter), "load", "unknown", doubt=Doubt.LITTLE_LOAD)
 
 
 def test_a_command_that_never_ends_has_not_succeeded(counter):
     load = "while :; do curl -s server; sleep 0.1; done"
-    assert "`endless: true`" in run_counter(counter, 11, load=load)[0]["reasons"][0]
+    assert run_counter(counter, 11, load=load)[0]["load"]["ok"] == 0
+    assert_judged(last_results(counter), "load", "unknown", doubt=Doubt.LITTLE_LOAD)
 
 
 def test_a_suite_that_fails_in_each_run_of_the_load_passes_if_it_succeeds_afterwards(counter):

@@ -14,7 +14,7 @@ import hiredis
 import pytest
 import staging_site
 import yaml
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
+from judging import judgements, last_campaign, last_results
 from own_project import call
 from staging_site import HOSTS, KEYS, NETWORK, on
 
@@ -46,7 +46,7 @@ def scenario(folder, *conditions):
 
 def searched(folder, budget, status):
     call(folder, "search", "site", "--budget", budget, status=status, timeout_s=1500)
-    return Summary.read(max(folder.glob("runs/*-search-*")))
+    return last_campaign(folder)
 
 
 @pytest.fixture(scope="module")
@@ -81,7 +81,7 @@ def site(repository, tmp_path):
 
 def test_the_grid_of_the_correct_site_holds_with_reboots_on_request(site):
     change(site / CLUSTER, lambda cluster: cluster["attach"].update(also_faults=["rebooted"]))
-    assert "agreed to" in call(site, "search", "site", status=2)
+    call(site, "search", "site", status=2)
     call(site, "up", "--yes")
     held = {(cell.row, cell.column) for cell in searched(site, "14m", 0).grid.cells if cell.state == "held"}
     assert held >= {("lb/haproxy (active)", "paused"), ("web", "round"), ("lb (active)", "rebooted")}
@@ -92,7 +92,7 @@ def test_the_grid_command_measures_a_failover_and_holds_faults_only_after_new_co
     call(site, "grid", status=2)
     call(site, "up", "--yes")
     call(site, "grid", "--only", "lb/haproxy,crashed,paused")
-    summary = Summary.read(max(site.glob("runs/*-grid-*")))
+    summary = last_campaign(site)
     assert {cell.column: cell.state for cell in summary.grid.cells} == dict.fromkeys(
         ["no fault", "crashed", "paused"], "held"
     )
@@ -103,7 +103,7 @@ def test_a_load_that_writes_needs_new_consent_and_a_driver_and_removes_only_its_
     url = f"redis://:{{{{ redis_password }}}}@{NETWORK}.{HOSTS['cache1']}/3"
     redis = "redis-cli --no-auth-warning -n 3 -a $(sed -n 's/^requirepass //p' /etc/redis/redis.conf)"
     change(site / SYSTEM, lambda system: system.update(load=url))
-    assert "agreed to" in call(site, "run", scenario(site), status=2)
+    call(site, "run", scenario(site), status=2)
     assert "creates a key" in call(site, "up", "--yes")
     assert "python3-hiredis" in call(site, "run", scenario(site), status=12)
     packed = subprocess.check_output(["tar", "cz", "hiredis"], cwd=Path(hiredis.__file__).parents[1])
@@ -122,7 +122,8 @@ def test_a_load_that_writes_needs_new_consent_and_a_driver_and_removes_only_its_
 def test_a_named_playbook_runs_under_load_and_the_users_tests_judge_the_recovery(site):
     verify = {"paths": ["tests/"], "arguments": ["--force-ansible", "-k", "visits"]}
     change(site / SYSTEM, lambda system: system.update(verify=verify))
-    assert "1 test passed" in call(site, "run", "upgrade.yml")
+    call(site, "run", "upgrade.yml")
+    assert len(judgements(last_results(site), "users_tests", "pass", summary="")) == 1
     assert on("web2", "cat /var/www/release") == "2\n"
 
 
@@ -132,7 +133,7 @@ def test_a_search_stops_when_a_unit_does_not_come_back(site):
         on(host, f"printf '[Service]\\nExecStartPre=/bin/false\\n' > {drop_in}; systemctl daemon-reload")
     try:
         summary = searched(site, "10m", 10)
-        assert "no further fault" in summary.ended_early
+        assert summary.ended_early
         assert summary.totals.episodes == 1
     finally:
         for host in ("web1", "web2"):

@@ -20,6 +20,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcom
     UNHEALTHY,
     Outcome,
 )
+from judging import assert_judged
 from own_project import call, cluster
 from support import PLAYBOOK_TIMEOUT_S, ROOT
 
@@ -96,8 +97,9 @@ def test_the_loss_of_only_old_data_fails_the_episode_and_is_judged_the_same_late
         ("e0", ["lost"]),
         ("", []),
     ]
-    assert "written in the earlier episode e0" in outcomes[1].failures["lost"]
-    assert "of earlier episodes were lost" in call(project, "report", str(tmp_path / "e1"), status=10)
+    call(project, "report", str(tmp_path / "e1"), status=10)
+    own, earlier = Results.read(tmp_path / "e1").checks
+    assert (own.verdict, list(earlier.kinds)) == ("pass", ["lost"])
 
 
 def test_a_power_cut_loses_what_a_server_left_unsynced_at_its_start_but_only_after_a_reset(project, tmp_path):
@@ -123,5 +125,4 @@ def test_what_happens_to_a_server_between_two_episodes_counts(project, tmp_path)
     assert [(each.follows, list(each.failures), each.void) for each in outcomes] == [
         ("", [], ""), ("e0", [SERVER_CRASHED], ""), ("", [], ""), ("e2", [], UNHEALTHY), ("", [], ""),
     ]  # fmt: skip
-    assert "before this episode" in outcomes[1].failures[SERVER_CRASHED]
-    assert outcomes[3].reason.startswith("After e2, without a reset: ")
+    assert assert_judged(Results.read(tmp_path / "e1"), "crashes", "fail", signal="SIGSEGV").at_s < 0

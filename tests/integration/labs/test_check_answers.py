@@ -5,13 +5,14 @@
 from __future__ import annotations
 
 import importlib.metadata
-import json
 import shutil
 from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Doubt
 from ansible_collections.foundation.testbed.tests.support.oci_images import debian_layers, write_image
+from judging import assert_judged, judgements, last_results
 from own_project import call, cluster
 from support import ROOT
 
@@ -69,15 +70,15 @@ def project(tmp_path_factory):
 
 
 def run(folder, status, bug="none", conditions=(KILL,), **checks):
-    """Run the scenario; returns the output, the results, and those of the checks by name."""
+    """Run the scenario; returns the results, and those of the checks by name."""
     none = {"always": {}, "eventually": {}, "sometimes": {}}
     edit(folder / "roles/answers/system.yml", load=f"curl -fsS -m 2 server/{bug}", **none | checks)
     edit(folder / "scenarios/answers_killed.yml", conditions=list(conditions))
-    output = call(folder, "run", "answers_killed", status=status)
-    results = json.loads((folder / "runs/latest/results.json").read_text())
+    call(folder, "run", "answers_killed", status=status)
+    results = last_results(folder)
     if bug in ("broken", "buffered"):
         call(folder, "reset", "--yes")
-    return output, results, {check["name"]: check for check in results["named_checks"]}
+    return results, {check.name: check for check in results.named_checks}
 
 
 def in_both(query):
@@ -94,27 +95,26 @@ def test_a_correct_system_passes_and_shows_the_errors_that_its_fault_explains(pr
     }
     always = in_both(f"-- a comment\nBEGIN; {GOOD}; {GOOD}; COMMIT") | {"up": "curl -fsS -o /dev/null server"}
     unpaid = {"paid": {"http": "http://server/unpaid", "within": "4s"}}
-    output, _results, checks = run(
-        project, 0, "backlog", always=always, sometimes=sometimes, eventually=unpaid
-    )
-    unseen = {name for name, check in checks.items() if not check["is_seen"]}
+    results, checks = run(project, 0, "backlog", always=always, sometimes=sometimes, eventually=unpaid)
+    unseen = {name for name, check in checks.items() if not check.is_seen}
     assert unseen == {"a count of 0", "no retries", "false"}
     assert checks.keys() >= HEARD
-    assert checks["pg"]["errors"] > 0
-    assert 'The check "up" ended in' in output and "exit status 7: curl" in output
+    assert checks["pg"].errors > 0
+    assert any("curl" in text for text in checks["up"].error_texts)
+    assert_judged(results, "named_checks", "pass", subject="up", doubt=Doubt.NOT_CHECKED)
 
 
 def test_a_script_that_prints_a_violation_and_exits_with_1_has_not_held(project):
     script = "if curl -s server/twice | grep -q true; then echo order 7 is charged twice; exit 1; fi"
-    output, _results, checks = run(project, 11, "passing", conditions=(), always={"once": script})
-    assert checks["once"]["error_texts"] == ["exit status 1: order 7 is charged twice"]
-    assert "no fault explains" in " ".join(output.split())
+    results, checks = run(project, 11, "passing", conditions=(), always={"once": script})
+    assert checks["once"].error_texts == ["exit status 1: order 7 is charged twice"]
+    assert_judged(results, "named_checks", "unknown", subject="once")
 
 
 def test_a_broken_system_fails_each_assertion_and_its_load_at_the_end(project):
-    _output, results, checks = run(project, 10, "broken")
-    assert {name for name, check in checks.items() if check["verdict"] == "fail"} == HEARD
-    assert [recovery["kind"] for recovery in results["recovery"]] == ["load fails"]
+    results, checks = run(project, 10, "broken")
+    assert {name for name, check in checks.items() if check.verdict == "fail"} == HEARD
+    assert [recovery.kind for recovery in results.recovery] == ["load fails"]
 
 
 @pytest.mark.parametrize(
@@ -125,9 +125,10 @@ def test_a_broken_system_fails_each_assertion_and_its_load_at_the_end(project):
     ],
 )
 def test_a_query_that_never_ran_or_whose_first_result_has_rows_has_not_held(project, query, reason):
-    reasons = run(project, 11, always=in_both(query))[1]["reasons"]
-    assert sum(reason in text for text in reasons) == 2
+    results, _checks = run(project, 11, always=in_both(query))
+    assert sum(reason in refusal.summary for refusal in judgements(results, "ending", "unknown")) == 2
 
 
 def test_assertions_that_stay_in_a_buffer_make_the_run_unknown(project):
-    assert "in a buffer" in run(project, 11, "buffered")[1]["reasons"][0]
+    results, _checks = run(project, 11, "buffered")
+    assert_judged(results, "named_checks", "unknown")

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from judging import assert_judged, last_results
 from own_project import call, cluster
 from support import ROOT, record
 
@@ -82,10 +83,10 @@ def test_the_rabbitmq_example_delivers_each_message_once_after_a_kill(project):
 
 def test_classic_queues_deliver_messages_again_after_a_kill(project):
     run(project, "rabbitmq", QUEUES, {"queue_arguments": {"x-queue-type": "classic"}}, KILL, status=10)
-    assert "got it again" in (project / "runs/latest/results.json").read_text()
+    assert_judged(last_results(project), "history", "fail", kind="duplicate")
 
 
 def test_messages_that_a_queue_drops_are_still_found(project):
     mostly_enqueues = {**QUEUES, "mix": {"enqueue": 3, "dequeue": 1}}
     run(project, "rabbitmq", mostly_enqueues, {"queue_arguments": {"x-max-length": 5}}, status=10)
-    assert "no client had got" in (project / "runs/latest/results.json").read_text()
+    assert_judged(last_results(project), "history", "fail", kind="lost")

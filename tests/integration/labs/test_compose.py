@@ -11,13 +11,13 @@ import subprocess
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import wait_until
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.tests.support.oci_images import (
     debian_folders,
     debian_layers,
     tar_of,
     write_image,
 )
+from judging import assert_judged, last_campaign, last_results
 from own_project import call, cluster
 from support import ROOT
 
@@ -71,7 +71,7 @@ def replace(path, old, new):
 
 
 def new_project(folder, name, **system):
-    assert "the testbed ignores ports" in call(folder, "new", name, "--compose", "compose.yaml")
+    assert "ports" in call(folder, "new", name, "--compose", "compose.yaml")
     edit(folder / f"roles/{name}/system.yml", **system)
     return folder / f"scenarios/{name}_killed.yml"
 
@@ -112,7 +112,8 @@ def test_three_replicas_pass_until_an_option_plants_a_bug(tmp_path, push):
         )
         call(folder, "run", scenario.stem)
         edit(scenario, options={"bugs": "local_read"})
-        assert "stale" in call(folder, "run", scenario.stem, status=10)
+        call(folder, "run", scenario.stem, status=10)
+        assert_judged(last_results(folder), "history", "fail", kind="stale")
         assert certified(folder, scenario)["finding"]["failed"] >= 3
 
 
@@ -134,7 +135,8 @@ def test_an_application_loses_data_once_its_database_commits_asynchronously(tmp_
     with cluster(folder, "shop"):
         call(folder, "run", scenario.stem)
         replace(folder / "compose.yaml", "synchronous_commit=on", "synchronous_commit=off")
-        assert "were lost" in call(folder, "run", scenario.stem, status=10)
+        call(folder, "run", scenario.stem, status=10)
+        assert_judged(last_results(folder), "history", "fail", kind="lost")
         assert ["db"] in [each.get("nodes") for each in certified(folder, scenario)["conditions"]]
         replace(folder / "compose.yaml", "CREATE TABLE", "CREATE TALE")
         assert "syntax error" in call(folder, "run", scenario.stem, status=2)
@@ -156,7 +158,7 @@ def test_a_service_in_a_crash_loop_stops_the_run_and_shows_its_output(tmp_path):
         inside = ["crun", "--root=/run/testbed-container", "exec", "main", "cat", "/proc/1/cmdline"]
         assert "no queue" in call(tmp_path, "ssh", "worker", "--", *inside)
         replace(tmp_path / "compose.yaml", "infinity", "1")
-        assert "Its last output: no queue" in call(tmp_path, "run", scenario.stem, status=2)
+        assert "no queue" in call(tmp_path, "run", scenario.stem, status=2)
 
 
 def test_the_grid_finds_the_service_that_has_no_restart_policy(tmp_path):
@@ -170,7 +172,7 @@ def test_the_grid_finds_the_service_that_has_no_restart_policy(tmp_path):
     (tmp_path / "roles/pair/system.yml").write_text(yaml.safe_dump(system | {"compose": written["compose"]}))
     with cluster(tmp_path, "pair"):
         call(tmp_path, "grid", "--only", "crashed", status=10)
-    cells = Summary.read(max(tmp_path.glob("runs/*-grid-*"))).grid.cells
+    cells = last_campaign(tmp_path).grid.cells
     assert {cell.row: cell.state for cell in cells} == {
         "all hosts": "held",
         "app": "held",
@@ -188,5 +190,5 @@ def test_up_warns_of_secrets_once_and_refuses_an_image_past_the_limit(tmp_path, 
     (variables := tmp_path / "inventories/imglimit/group_vars").mkdir()
     (variables / "all.yml").write_text("testbed_max_image_size: 1M")
     outputs.append(call(tmp_path, "up", status=12))
-    assert "more than 1 MiB; to allow that, raise testbed_max_image_size" in outputs[1]
+    assert "testbed_max_image_size" in outputs[1]
     assert [(each.count("OWN_TOKEN"), "hunter2" in each) for each in outputs] == [(1, False)] * 2

@@ -8,6 +8,8 @@ import shutil
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Doubt
+from judging import assert_judged, last_results
 from own_project import call, cluster
 from support import ROOT
 
@@ -42,26 +44,29 @@ def run(project, status, *conditions, **options):
         "success_criteria": {"data_consistency": 1.0},
     }  # fmt: skip
     (project / "s.yml").write_text(yaml.safe_dump(scenario))
-    print(output := call(project, "run", "s.yml", status=status))
-    return " ".join(output.split())
+    call(project, "run", "s.yml", status=status)
+    return last_results(project)
 
 
 def test_a_power_cut_after_a_point_fails_only_a_server_that_does_not_sync(project):
     cut = {"type": "power", "action": "crash", "lose_unsynced": True, "at": "7s", "for": "2s"}
     conditions = AT_WRITE | {"hold": True, "for": "7s"}, cut
     run(project, 0, *conditions)
-    assert "were lost" in run(project, 10, *conditions, defects="never_syncs")
+    assert_judged(run(project, 10, *conditions, defects="never_syncs"), "history", "fail", kind="lost")
 
 
 def test_a_point_that_never_comes_and_an_action_that_fails_are_unknown(project):
-    output = run(
+    results = run(
         project, 11, AT_WRITE | {"point": "write lag after create"}, {"type": "action", "name": "broken"}
     )
-    assert "did you mean 'write log after create'" in output and "it ended with status 1" in output
+    point, action = results.faults
+    assert_judged(results, "fault_proof", "unknown", subject=point.id, doubt=Doubt.UNREACHED)
+    assert_judged(results, "fault_proof", "unknown", subject=action.id)
+    assert "write log after create" in point.reason
 
 
 def test_actions_are_undone_and_may_be_refused_during_a_fault(project):
-    output = run(
+    results = run(
         project, 0,
         {"type": "action", "name": "mark", "at": "1s", "for": "1s"},
         {"type": "action", "name": "unmarked", "at": "3s", "for": "1s"},
@@ -70,17 +75,19 @@ def test_actions_are_undone_and_may_be_refused_during_a_fault(project):
         {"type": "process", "action": "kill", "hold": True, "at": "9s"},
         {"type": "action", "name": "ask", "id": "refused", "at": "9500ms", "for": "2s"},
     )  # fmt: skip
-    assert output.count("Another fault can explain that") == 1 and "Fault refused on n1" in output
-    assert "point n1: sync log after write" in output
+    figures = {fault.id: fault.evidence.nodes["n1"].figures for fault in results.faults}
+    assert [name for name in figures if figures[name].get("missed")] == ["refused"]
+    assert "sync log after write" in str(figures)
 
 
 def test_a_series_fails_only_a_server_that_rewrites_its_log_in_place(project):
     series = {"type": "crash_point", "action": "kill_before", "point": "any", "for": "9s"}
-    assert "hit n1: start: sync log" in run(project, 0, series)
-    assert "were lost" in run(project, 10, series, defects="rewrites")
+    (fault,) = run(project, 0, series).faults
+    assert "start: sync log" in str(fault.evidence.nodes["n1"].figures)
+    assert_judged(run(project, 10, series, defects="rewrites"), "history", "fail", kind="lost")
 
 
 def test_a_series_that_misses_one_of_its_listed_points_is_unknown(project):
     only = ["load: sync log after write", "load: sync lag"]
-    output = run(project, 11, {"type": "crash_point", "action": "kill_before", "point": "any", "only": only})
-    assert "'load: sync lag' was not reached" in output
+    results = run(project, 11, {"type": "crash_point", "action": "kill_before", "point": "any", "only": only})
+    assert only[1] in assert_judged(results, "fault_proof", "unknown").summary

@@ -4,11 +4,11 @@
 
 from __future__ import annotations
 
-import json
 import shutil
 
 import pytest
 import yaml
+from judging import assert_judged, last_results
 from own_project import call, cluster
 from support import HERE
 from witnessing import SYSTEM, run_fault, write_project, write_yaml
@@ -28,10 +28,6 @@ until reaches $2; do sleep 0.2; done
 while reaches $2; do sleep 0.2; done
 echo the peer has gone; kill -SEGV $server; wait $server
 """
-
-
-def exits_of(folder):
-    return json.loads((folder / "runs/latest/results.json").read_text())["exits"]
 
 
 class TestUnits:
@@ -54,23 +50,26 @@ class TestUnits:
             "conditions": [CUT, *more], "success_criteria": {"data_consistency": 1.0},
         }  # fmt: skip
         write_yaml(folder / "cut.yml", scenario)
-        return " ".join(call(folder, "run", "cut.yml", status=status).split())
+        call(folder, "run", "cut.yml", status=status)
+        return last_results(folder)
 
     def test_kills_and_power_cuts_are_no_crash(self, folder):
-        self.run(folder, None, 0, TAKE_DOWN, never_exits=True)
-        assert exits_of(folder) == []
+        assert self.run(folder, None, 0, TAKE_DOWN, never_exits=True).exits == []
 
     def test_a_segfault_fails_unless_it_is_allowed(self, folder):
-        output = self.run(folder, "segfault", 10)
-        assert "tally on n2 crashed: it died by SIGSEGV" in output and "was away for" in output
-        assert "accepts" in self.run(folder, "segfault", 0, allowed_crashes=[{"by": "SIGSEGV"}])
+        segfault = {"nodes": ["n2"], "signal": "SIGSEGV"}
+        crash = assert_judged(self.run(folder, "segfault", 10), "crashes", "fail", **segfault)
+        assert "was away for" in crash.evidence  # the server's own last line
+        allowed = self.run(folder, "segfault", 0, allowed_crashes=[{"by": "SIGSEGV"}])
+        assert_judged(allowed, "crashes", "pass", **segfault)
 
     def test_a_leak_fails(self, folder):
-        assert "tally on n2 crashed: it was killed at its memory limit" in self.run(folder, "leak", 10)
+        assert_judged(self.run(folder, "leak", 10), "crashes", "fail", nodes=["n2"], signal="SIGKILL")
 
     def test_an_exit_is_shown_and_fails_only_a_system_that_never_exits(self, folder):
-        assert "tally on n2 exited with status 1" in self.run(folder, "exits", 0)
-        assert "despite never_exits" in self.run(folder, "exits", 10, never_exits=True)
+        plain_exit = {"nodes": ["n2"], "signal": None}
+        assert assert_judged(self.run(folder, "exits", 0), "crashes", "pass", **plain_exit).is_note
+        assert_judged(self.run(folder, "exits", 10, never_exits=True), "crashes", "fail", **plain_exit)
 
 
 def test_a_container_that_crashes_fails_and_one_that_is_killed_does_not(tmp_path):
@@ -79,6 +78,7 @@ def test_a_container_that_crashes_fails_and_one_that_is_killed_does_not(tmp_path
     write_yaml(tmp_path / "roles/witness/system.yml", {**SYSTEM, "container": wrapped})
     with cluster(tmp_path, "icrashes"):
         run_fault(tmp_path, {"type": "process", "action": "kill", "hold": True}, status=10)
-        (crash,) = exits_of(tmp_path)
-        assert crash["node"] == "n2" and "died by SIGSEGV (status 139)" in crash["reason"]
-        assert "the peer has gone" in crash["lines"]
+        results = last_results(tmp_path)
+        assert_judged(results, "crashes", "fail", nodes=["n2"], signal="SIGSEGV")
+        (crash,) = results.exits
+        assert "the peer has gone" in crash.lines

@@ -8,11 +8,12 @@ import shutil
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import NO_ANSWER, Doubt
 from ansible_collections.foundation.testbed.tests.support.busy_loops import busy_loops
+from judging import assert_judged, last_campaign, last_results
 from own_project import call, cluster
 from starving import starved_lab
-from support import HERE, record
+from support import HERE
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
 OWN = {"testbed_id": "iexcuses", "subnet": "10.100.1.0/24"}
@@ -57,8 +58,8 @@ def write_scenario(project, defects, conditions, **keys):
 
 def run(project, defects, conditions, status, **keys):
     write_scenario(project, defects, conditions, **keys)
-    print(output := call(project, "run", "s.yml", status=status))
-    return " ".join(output.split())
+    call(project, "run", "s.yml", status=status)
+    return last_results(project)
 
 
 def process(action, node="n2", **keys):
@@ -66,16 +67,18 @@ def process(action, node="n2", **keys):
 
 
 def test_neither_a_pause_nor_a_restart_excuses_a_segfault(project):
-    assert "n2 crashed: it died by SIGSEGV" in run(project, "segfaults_on_wake", [process("pause")], 10)
-    assert "n2 crashed: it died by SIGSEGV" in run(project, "segfaults_on_stop", [process("restart")], 10)
+    for defect, action in (("segfaults_on_wake", "pause"), ("segfaults_on_stop", "restart")):
+        results = run(project, defect, [process(action)], 10)
+        assert_judged(results, "crashes", "fail", nodes=["n2"], signal="SIGSEGV")
     control = [process("pause"), process("restart", at="5s", **{"for": "1s"}), process("kill", "n3", at="7s")]
-    assert "That is excused, as fault" in run(project, None, control, 0, duration="11s")
+    results = run(project, None, control, 0, duration="11s")
+    assert_judged(results, "crashes", "pass", nodes=["n3"], excused_by="a process fault")
 
 
 def test_the_recovery_step_is_excused_only_after_a_fault_that_system_yml_names(project):
-    assert "its recovery_step was run" in run(project, "wedges", [CUT], 10)
+    assert_judged(run(project, "wedges", [CUT], 10), "recovery_step", "fail")
     loss = {"type": "link", "loss": 100, "nodes": ["n2"], "peers": ["n1"], "at": "2s", "for": "2s"}
-    assert "That is excused after fault link" in run(project, "wedges", [loss], 0)
+    assert_judged(run(project, "wedges", [loss], 0), "recovery_step", "pass", excused_by="the recovery_step")
 
 
 def test_a_queue_that_drops_all_it_holds_never_passes(project):
@@ -83,8 +86,9 @@ def test_a_queue_that_drops_all_it_holds_never_passes(project):
     mixed = {"type": "queue", "rate": 100, "promise": "at least once", "operation_timeout": "300ms",
              "keys": 2, "operations_per_key": 1000, "clients": [{"to": "n1"}]}  # fmt: skip
     enqueues = mixed | {"mix": {"enqueue": 1}}
-    assert "`mix: {enqueue: 1}` would show them" in run(project, "drops_queues", pause, 11, workload=mixed)
-    assert "were lost" in run(project, "drops_queues", pause, 10, workload=enqueues)
+    blind = run(project, "drops_queues", pause, 11, workload=mixed)
+    assert_judged(blind, "visible_losses", "unknown", doubt=Doubt.BLIND_LOAD)
+    assert_judged(run(project, "drops_queues", pause, 10, workload=enqueues), "history", "fail", kind="lost")
     run(project, None, pause, 0, workload=enqueues)
 
 
@@ -94,47 +98,46 @@ def search(project, defects, status):
         workload={"type": "set", "rate": 40, "final_read_timeout": "3s"},
         search={"faults": ["isolate"], "max_faults": 1, "episode": "3s"},
     )  # fmt: skip
-    arguments = ["search", "s.yml", "--labs=1", "--budget=100s", "--min-episodes=1"]
-    print(output := call(project, *arguments, status=status))
-    return " ".join(output.split())
+    call(project, "search", "s.yml", "--labs=1", "--budget=100s", "--min-episodes=1", status=status)
+    return last_campaign(project)
 
 
+@pytest.mark.alone
 def test_beside_busy_loops_a_second_wait_explains_a_stall_and_a_permanent_hang_is_found(project):
     with busy_loops(nice=19):
-        assert "answered while the other labs were idle" in search(project, "stalls", 0)
-        assert "no-answer" in search(project, "large_reads_hang", 10)
+        assert search(project, "stalls", 0).explained_hangs
+        assert NO_ANSWER in [finding.kind for finding in search(project, "large_reads_hang", 10).findings]
 
 
+@pytest.mark.alone
 def test_on_a_starved_lab_a_permanent_hang_stays_open_and_prevents_a_pass(project):
     with starved_lab(OWN["testbed_id"]):
-        search(project, "large_reads_hang", 11)
-    assert Summary.read(max(project.glob("runs/*-search-*"))).hangs
+        assert search(project, "large_reads_hang", 11).hangs
 
 
-def excuses(project):
-    """Return the name of the excuse of each judgement with a symptom in the last run, by its rule."""
-    judgements = record(project / "runs/latest", "results.json")["judgements"]
-    return {one["rule"]: (one.get("excuse") or {}).get("name") for one in judgements if one.get("symptom")}
-
-
+@pytest.mark.alone
 def test_busy_loops_at_the_lowest_priority_do_not_excuse_the_errors_of_a_pause(project):
     workload = {"type": "set", "rate": 20, "clients": [{"to": "n1"}], "operation_timeout": "300ms"}
     pause = process("pause", "n1", **{"for": "5s"})
     keys = {"workload": workload, "success_criteria": {"error_rate": 0.01}, "excuse_starvation": True}
     with busy_loops(nice=19):
-        run(project, None, [pause], 10, duration="10s", **keys)
-    assert excuses(project) == {"criteria": None}
+        results = run(project, None, [pause], 10, duration="10s", **keys)
+    assert_judged(results, "criteria", "fail", excuse=None)
 
 
+@pytest.mark.alone
 def test_a_slow_answer_on_a_starved_lab_is_unknown(project):
     impossible = {"average_response_time": 0.01}
     with starved_lab(OWN["testbed_id"]):
-        run(project, None, [], 11, success_criteria=impossible, excuse_starvation=True)
-    assert excuses(project)["criteria"] == "a starved machine"
+        results = run(project, None, [], 11, success_criteria=impossible, excuse_starvation=True)
+    assert_judged(results, "criteria", "unknown", excused_by="a starved machine")
 
 
 def test_damage_excuses_its_own_node_but_not_the_intact_majority(project):
     damage = {"type": "storage", "action": "bit_flip", "file": "/var/lib/tally/seal", "nodes": ["n3"],
               "at": "4s", "for": "1s"}  # fmt: skip
-    assert "damaged data on purpose" in run(project, "needs_seal", [CUT, damage], 0)
-    assert "accepted a write" in run(project, "needs_seal,read_only", [CUT, damage], 10)
+    excused = run(project, "needs_seal", [CUT, damage], 0)
+    assert_judged(excused, "comeback", "pass", nodes=["n3"], excused_by="damaged data")
+    assert_judged(
+        run(project, "needs_seal,read_only", [CUT, damage], 10), "recovery", "fail", kind="no writes"
+    )

@@ -8,6 +8,8 @@ import shutil
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Results
+from judging import assert_judged, failed_regression, last_campaign
 from own_project import call, cluster
 from support import ROOT
 
@@ -25,13 +27,15 @@ def test_redis_with_snapshots_only_loses_writes_in_a_kill_until_it_gets_a_log(tm
     (tmp_path / "inventories/irdb").mkdir(parents=True)
     (tmp_path / "inventories/irdb/cluster.yml").write_text(yaml.safe_dump(CLUSTER))
     with cluster(tmp_path, "irdb"):
-        print(output := call(tmp_path, "search", "redis", "--budget", "4m", status=10))
-        assert "needs     n1 killed for" in output
+        call(tmp_path, "search", "redis", "--budget", "4m", status=10)
+        (finding,) = [finding for finding in last_campaign(tmp_path).findings if finding.name == "data-loss"]
+        assert [finding.needs(fault) for fault in finding.faults] == [True]
         (fault,) = yaml.safe_load((tmp_path / "findings/redis-data-loss.yml").read_text())["conditions"]
         assert fault["action"] == "kill"
         call(tmp_path, "run", "findings/redis-data-loss.yml", "--repeat", "3", status=10)
-        assert "seen again in run" in call(tmp_path, "regress", status=10)
+        call(tmp_path, "regress", status=10)
+        assert_judged(Results.read(failed_regression(tmp_path)), "history", "fail", kind="lost")
 
         tasks.write_text(with_log)
-        assert "the system changed" in call(tmp_path, "search", "redis", "--resume", status=12)
-        assert "not seen in" in call(tmp_path, "regress", "redis-data-loss")
+        call(tmp_path, "search", "redis", "--resume", status=12)
+        call(tmp_path, "regress", "redis-data-loss")

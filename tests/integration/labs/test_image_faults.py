@@ -81,7 +81,7 @@ def test_a_hook_that_fails_is_named_and_leaves_the_container_running(project):
     file = project / "roles/witness/system.yml"
     file.write_text((text := file.read_text()).replace("touch /hook", "touch /no/hook"))
     try:
-        assert "post_start[0] ended with status 1. touch:" in call(project, "up", status=2)
+        assert "post_start[0]" in call(project, "up", status=2)
         call(project, "ssh", "n1", "systemctl is-active container")
     finally:
         file.write_text(text)

@@ -64,5 +64,5 @@ def test_a_power_cut_names_the_process_that_keeps_the_node_off(project, way):
     with holding(HOLDERS[way]) as holder:
         output = call(project, "run", "cut.yml", status=11)
     call(project, "heal")
-    assert f"its disk is held by cat (pid {holder.pid})" in " ".join(output.split())
+    assert f"cat (pid {holder.pid})" in " ".join(output.split())
     assert call(project, "ssh", "n1", "hostname") == "n1\n"

@@ -29,9 +29,9 @@ def test_a_new_system_passes_quietly_and_fails_once_it_forgets(tmp_path):
         call(tmp_path, "up", status=2)
         assert "Failed as requested" in call(tmp_path, "run", "ishop_killed", status=2)
         tasks.write_text(forgetful)
-        assert "ishop_killed, seed 2  fail" in call(
-            tmp_path, "run", "ishop_killed", "--repeat", "2", status=10
-        )
+        call(tmp_path, "run", "ishop_killed", "--repeat", "2", status=10)
+        runs = record(max(tmp_path.glob("runs/*-suite")), "suite.json")["runs"]
+        assert [run["verdict"] for run in runs] == ["fail", "fail"]
 
 
 def edit(path, old, new):

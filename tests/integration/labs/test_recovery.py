@@ -8,6 +8,8 @@ import shutil
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Doubt
+from judging import assert_judged, finding_names, judgements, last_results
 from own_project import call, cluster
 from support import HERE
 
@@ -26,42 +28,43 @@ def folder(tmp_path_factory):
         yield folder
 
 
-def output_of(folder, command, options, status, **workload):
+def carry_out(folder, command, options, status, **workload):
     scenario = {
         "name": "cut", "system": "tally", "duration": "5s", "recovery_wait": "8s", "options": options,
         "excuse_starvation": False, "workload": {"type": "set", "rate": 50, **workload},
         "conditions": [CUT], "success_criteria": {"data_consistency": 1.0},
     }  # fmt: skip
     (folder / "cut.yml").write_text(yaml.safe_dump(scenario))
-    return " ".join(call(folder, *command, "cut.yml", status=status).split())
+    call(folder, *command, "cut.yml", status=status)
 
 
-def test_a_correct_store_passes_with_all_its_nodes_checked(folder):
-    assert "not checked" not in output_of(folder, RUN, {}, 0)
-
-
-def test_a_correct_store_whose_replicas_forward_writes_passes(folder):
-    assert "not checked" not in output_of(folder, RUN, {"defects": "forwards"}, 0, **WRITES_EVERYWHERE)
+@pytest.mark.parametrize(("options", "workload"), [({}, {}), ({"defects": "forwards"}, WRITES_EVERYWHERE)])
+def test_a_correct_store_passes_with_all_its_nodes_checked(folder, options, workload):
+    carry_out(folder, RUN, options, 0, **workload)
+    for rule in ("recovery", "old_keys"):
+        assert judgements(last_results(folder), rule, "pass", doubt=Doubt.NOT_CHECKED) == []
 
 
 @pytest.mark.parametrize(
-    ("defects", "workload", "reason"),
+    ("defects", "workload", "kind", "nodes"),
     [
-        ("skips", {}, "tally on n3 still differed from the other nodes"),
-        ("locks", {}, "tally still took no writes"),
-        ("forwards,stops_forwarding", WRITES_EVERYWHERE, "tally on n3 still took no writes"),
+        ("skips", {}, "replica differs", ["n3"]),
+        ("locks", {}, "locked keys", ["n1", "n2", "n3"]),
+        ("forwards,stops_forwarding", WRITES_EVERYWHERE, "refuses writes", ["n3"]),
     ],
 )
-def test_a_defect_that_a_new_key_does_not_show_fails_the_run(folder, defects, workload, reason):
-    assert reason in output_of(folder, RUN, {"defects": defects}, 10, **workload)
+def test_a_defect_that_a_new_key_does_not_show_fails_the_run(folder, defects, workload, kind, nodes):
+    carry_out(folder, RUN, {"defects": defects}, 10, **workload)
+    assert_judged(last_results(folder), "old_keys", "fail", kind=kind, nodes=nodes)
 
 
 def test_a_correct_queue_gets_time_to_deliver(folder):
-    output_of(folder, RUN, {"delay": "1500ms"}, 0, **EVENTUAL)
+    carry_out(folder, RUN, {"delay": "1500ms"}, 0, **EVENTUAL)
 
 
 def test_a_queue_that_is_still_delivering_is_unknown(folder):
-    assert "still arriving" in output_of(folder, RUN, {"delay": "13s"}, 11, **EVENTUAL)
+    carry_out(folder, RUN, {"delay": "13s"}, 11, **EVENTUAL)
+    assert_judged(last_results(folder), "history", "unknown", excused_by="arriving writes")
 
 
 @pytest.mark.parametrize(
@@ -75,4 +78,5 @@ def test_a_queue_that_is_still_delivering_is_unknown(folder):
     ],
 )
 def test_a_search_with_the_default_faults_finds_each_defect(folder, defect, workload, finding):
-    assert finding in output_of(folder, SEARCH, {"defects": defect}, 10, **workload)
+    carry_out(folder, SEARCH, {"defects": defect}, 10, **workload)
+    assert any(name.startswith(finding) for name in finding_names(folder))

@@ -31,7 +31,8 @@ from own_project import call, cluster
 from support import ROOT, wait_until
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
-NOTE = "do not reach what services share: ./spool and media"
+NOTE = "./spool and media"
+"""The volumes that a note lists, as faults do not reach them."""
 COMPOSE = """
 services:
   worker:

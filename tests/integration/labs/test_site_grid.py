@@ -7,7 +7,6 @@ from __future__ import annotations
 import re
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagnosis import Topic
 from ansible_collections.foundation.testbed.tests.support.busy_loops import busy_loops
 from ansible_collections.foundation.testbed.tests.support.example_site import (
@@ -15,15 +14,16 @@ from ansible_collections.foundation.testbed.tests.support.example_site import (
     causes_in,
     write_twin,
 )
+from judging import last_campaign
 from own_project import call, cluster
 
-pytestmark = [pytest.mark.lab, pytest.mark.slow, pytest.mark.timeout(4200)]
+pytestmark = [pytest.mark.lab, pytest.mark.slow, pytest.mark.alone, pytest.mark.timeout(4200)]
 NAME = "sitegrid"
 
 
 def grid(folder, *arguments, status):
     call(folder, "grid", *arguments, status=status, timeout_s=3000)
-    return Summary.read(max(folder.glob("runs/*-grid-*")))
+    return last_campaign(folder)
 
 
 def test_beside_busy_loops_the_four_mistakes_are_finished_findings_and_their_fix_passes(tmp_path):

@@ -5,13 +5,13 @@
 from __future__ import annotations
 
 import json
-import re
 import shutil
 
 import pytest
 import yaml
+from judging import failed_regression, finding_names, last_campaign
 from own_project import call, cluster
-from support import ROOT
+from support import ROOT, record
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
 OWN = {"testbed_id": "istrict", "subnet": "10.77.92.0/24"}
@@ -35,27 +35,28 @@ def project(tmp_path_factory):
 
 def search(project, name, options, *arguments, status):
     (project / f"{name}.yml").write_text(yaml.safe_dump(SCENARIO | {"name": name, "options": options}))
-    print(output := call(project, "search", f"{name}.yml", "--labs=1", *arguments, status=status))
-    return output
+    call(project, "search", f"{name}.yml", "--labs=1", *arguments, status=status)
+    return last_campaign(project)
 
 
 def regress(project, path, options, status):
     path.write_text(yaml.safe_dump(yaml.safe_load(path.read_text()) | {"options": options}))
-    print(output := call(project, "regress", path.stem, "--labs=1", status=status))
-    return output
+    call(project, "regress", path.stem, "--labs=1", status=status)
 
 
 def test_a_short_search_is_unknown_until_the_minimum_is_lowered(project):
-    assert "--resume --budget" in search(project, "short", {}, "--budget=40s", status=11)
-    assert "Not drawn: " in search(project, "short", {}, "--resume", "--min-episodes=1", status=0)
+    assert search(project, "short", {}, "--budget=40s", status=11).is_short
+    assert search(project, "short", {}, "--resume", "--min-episodes=1", status=0).not_drawn
 
 
 def test_a_primary_that_answers_nothing_is_a_finding(project):
-    assert "no-writes" in search(project, "silent", {"defects": "hang"}, "--budget=2m", status=10)
+    search(project, "silent", {"defects": "hang"}, "--budget=2m", "--fail-fast", status=10)
+    assert "no-writes" in finding_names(project)
 
 
 def test_a_hang_of_the_final_read_alone_is_asked_again_and_becomes_a_finding(project):
-    assert "no-answer" in search(project, "hang", {"defects": "large_reads_hang"}, "--budget=2m", status=10)
+    search(project, "hang", {"defects": "large_reads_hang"}, "--budget=2m", "--fail-fast", status=10)
+    assert "no-answer" in finding_names(project)
     (path,) = project.glob("runs/*-search-hang/episodes.jsonl")
     failed = [
         json.loads(line)["outcome"]
@@ -69,27 +70,28 @@ def test_regress_fails_a_bug_that_a_longer_timeout_has_moved_and_passes_its_fix(
     search(project, "moved", {"defects": "complains"}, "--budget=3m", status=10)
     path = min(project.glob("findings/moved-*.yml"), key=lambda path: len(path.name))  # the first cause
     (fault,) = yaml.safe_load(path.read_text())["conditions"]
-    timeout = f"{int(fault['for'].removesuffix('ms')) + 550}ms"  # a replica needs 0.4 s more to reconnect
-    assert "times as long: " in regress(project, path, {"defects": "complains", "timeout": timeout}, 10)
-    assert "of the exact plan" in regress(project, path, {"timeout": timeout}, 0)
+    found_ms = int(fault["for"].removesuffix("ms"))
+    timeout = f"{found_ms + 550}ms"  # a replica needs 0.4 s more to reconnect
+    regress(project, path, {"defects": "complains", "timeout": timeout}, 10)
+    (longer,) = record(failed_regression(project), "plan.json")["faults"]
+    assert longer["end_s"] - longer["start_s"] > 1.1 * found_ms / 1000
+    regress(project, path, {"timeout": timeout}, 0)
 
 
 def test_a_failure_stops_a_fail_fast_search_and_is_only_listed_once_it_is_accepted(project):
     known = {"name": "known", "options": {"defects": "complains"}}
     faults = {"search": {"faults": ["isolate", "duplicate"], "max_faults": 1, "episode": "6s"}}
     (project / "known.yml").write_text(yaml.safe_dump(SCENARIO | known | faults))
-    output = call(project, "search", "known.yml", "--labs=1", "--fail-fast", status=10)
-    assert "stopped at its first confirmed finding" in output
-    name = re.search(r"^(log-error\S+): ", output, re.MULTILINE)[1]
-    (path,) = project.glob("runs/*-search-known/campaign.json")
-    budget_s = 30 + 2 * json.loads(path.read_text())["findings"][0]["first_s"]
+    call(project, "search", "known.yml", "--labs=1", "--fail-fast", status=10)
+    stopped = last_campaign(project)
+    assert stopped.spent_s < stopped.budget_s / 2
+    name = stopped.findings[0].name
+    assert name.startswith("log-error")
+    budget_s = 30 + 2 * stopped.findings[0].first_s
     with (project / "roles/tally/system.yml").open("a") as system:
         system.write(
             f"accepted_failures: [{{failure: {name}, fault: partition, reason: It is only a warning.}}]\n"
         )
-    print(
-        output := call(
-            project, "search", "known.yml", "--labs=1", f"--budget={budget_s:.0f}s", "--min-episodes=1"
-        )
-    )
-    assert "Accepted in " in output and "more had accepted failures" in output
+    call(project, "search", "known.yml", "--labs=1", f"--budget={budget_s:.0f}s", "--min-episodes=1")
+    summary = last_campaign(project)
+    assert summary.accepted[0].seen and summary.totals.accepted

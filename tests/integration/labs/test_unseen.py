@@ -4,12 +4,13 @@
 
 from __future__ import annotations
 
-import json
 import shlex
 import shutil
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Doubt
+from judging import assert_judged, last_results
 from own_project import call, cluster
 from support import HERE
 from witnessing import AT_A_SYNC, SYSTEM, run_fault, write_project, write_yaml
@@ -54,12 +55,8 @@ runpy.run_path('/witness.py', run_name='__main__')
 """
 
 
-def results_of(folder):
-    return json.loads((folder / "runs/latest/results.json").read_text())
-
-
-def log_verdict(folder):
-    return next(one["verdict"] for one in results_of(folder)["criteria"] if one["name"] == "log_errors")
+def assert_gap(results):
+    assert_judged(results, "log_errors", "unknown", subject="log_errors", doubt=Doubt.BAD_RECORD)
 
 
 class TestUnits:
@@ -82,7 +79,7 @@ class TestUnits:
             yield folder
 
     def run(self, folder, status, unit, *lines, seconds=5, more=()):
-        """Let a unit on n2 run some lines of Python during a run, and return the run's output."""
+        """Let a unit on n2 run some lines of Python during a run, and return the run's results."""
         program = "\n".join(["import base64, os, signal, time", *lines, "time.sleep(0.2)"])
         system = yaml.safe_load((HERE / "subject/roles/tally/system.yml").read_text())
         system["units"].append(f"{unit}.service")
@@ -95,25 +92,27 @@ class TestUnits:
             "conditions": [SEND, *more],
         }  # fmt: skip
         write_yaml(folder / "one.yml", scenario)
-        return " ".join(call(folder, "run", "one.yml", status=status).split())
+        call(folder, "run", "one.yml", status=status)
+        return last_results(folder)
 
     def test_a_crash_of_a_unit_that_ignores_failures_fails(self, folder):
-        output = self.run(folder, FAIL, "lenient", "os.kill(os.getpid(), signal.SIGSEGV)")
-        assert "lenient on n2 crashed: it died by SIGSEGV" in output
-        output = self.run(folder, PASS, "lenient", "os.kill(os.getpid(), signal.SIGUSR1)")
-        assert "lenient on n2 exited without an error" in output
+        results = self.run(folder, FAIL, "lenient", "os.kill(os.getpid(), signal.SIGSEGV)")
+        assert_judged(results, "crashes", "fail", subject="lenient.service", nodes=["n2"], signal="SIGSEGV")
+        results = self.run(folder, PASS, "lenient", "os.kill(os.getpid(), signal.SIGUSR1)")
+        assert_judged(results, "crashes", "pass", subject="lenient.service", nodes=["n2"])
 
     def test_status_2_of_a_go_program_fails_only_after_a_crash(self, folder):
-        output = self.run(folder, FAIL, "plain", GO_PROGRAM.format("SIGSEGV"))
-        assert "plain on n2 crashed: it died by SIGSEGV (status 2)" in output
-        assert "exited with status 2" in self.run(folder, PASS, "plain", GO_PROGRAM.format("SIGQUIT"))
+        results = self.run(folder, FAIL, "plain", GO_PROGRAM.format("SIGSEGV"))
+        assert_judged(results, "crashes", "fail", subject="plain.service", signal="SIGSEGV")
+        results = self.run(folder, PASS, "plain", GO_PROGRAM.format("SIGQUIT"))
+        assert_judged(results, "crashes", "pass", subject="plain.service", signal=None)
 
     def test_lines_that_the_rate_limit_drops_are_a_gap(self, folder):
         self.run(folder, PASS, "limited", "for n in range(50): print(n)")
         flood = "for n in range(1000): print(n, flush=True)"
-        assert "reached journald's rate limit" in self.run(folder, UNKNOWN, "limited", flood, PANIC)
+        assert_gap(self.run(folder, UNKNOWN, "limited", flood, PANIC))
         later = "time.sleep(3.5); print('still here')"
-        assert "rate limit dropped" in self.run(folder, UNKNOWN, "limited", flood, PANIC, later, seconds=7)
+        assert_gap(self.run(folder, UNKNOWN, "limited", flood, PANIC, later, seconds=7))
 
     def test_power_cuts_and_reboots_are_no_gap(self, folder):
         cut = {"type": "power", "action": "crash", "lose_unsynced": True, "nodes": ["n3"], "for": "2s"}
@@ -123,10 +122,9 @@ class TestUnits:
     def test_a_panic_before_260_mb_is_found_or_its_loss_is_said(self, folder):
         self.run(folder, PASS, "plain", EQUAL_LINES, seconds=15)
         assert (folder / "runs/latest/logs/n2/plain.service.log").stat().st_size > 260e6
-        assert "bad key" in self.run(folder, FAIL, "plain", PANIC, EQUAL_LINES, seconds=15)
-        output = self.run(folder, UNKNOWN, "plain", PANIC, RANDOM_LINES, seconds=25)
-        assert "plain.service on n2 has a gap: journald deleted entries" in output
-        assert log_verdict(folder) == "unknown"
+        found = self.run(folder, FAIL, "plain", PANIC, EQUAL_LINES, seconds=15)
+        assert "bad key" in assert_judged(found, "log_errors", "fail", nodes=["n2"]).summary
+        assert_gap(self.run(folder, UNKNOWN, "plain", PANIC, RANDOM_LINES, seconds=25))
         self.run(folder, PASS, "plain")  # a full journal is no gap
 
 
@@ -140,4 +138,4 @@ def test_a_crash_of_a_traced_container_is_not_hidden_by_the_crash_point(tmp_path
     with cluster(tmp_path, "iunseen"):
         run_fault(tmp_path, point, seconds=8)
         run_fault(tmp_path, point, seconds=8, more=[crash], status=FAIL)
-        assert "container on n1 crashed: it died by SIGSEGV" in results_of(tmp_path)["exits"][0]["reason"]
+        assert_judged(last_results(tmp_path), "crashes", "fail", nodes=["n1"], signal="SIGSEGV")

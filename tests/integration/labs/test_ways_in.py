@@ -11,7 +11,9 @@ import sys
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import LOST_WRITES
 from ansible_collections.foundation.testbed.tests.support.oci_images import debian_layers, write_image
+from judging import last_campaign
 from own_project import call, cluster
 from support import HERE, ROOT, record
 
@@ -25,16 +27,18 @@ def test_a_killed_server_refuses_connections(lab):
     with lab.fault("kill", "n1"), pytest.raises(ConnectionRefusedError):
         socket.create_connection(server)
 """
+# Redis, as Debian sets it up, saves its data only now and then.
 PLAYBOOK = """
-- hosts: web
+- hosts: db
   gather_facts: false
   tasks:
-    - copy:
-        dest: /etc/systemd/system/pages.service
-        content: |
-          [Service]
-          ExecStart=python3 -m http.server --directory /srv 80
-    - systemd_service: {name: pages, state: started}
+    - apt: {name: redis-server, install_recommends: false}
+    - shell: |
+        printf '%s\\n' 'bind 0.0.0.0' 'protected-mode no' 'repl-diskless-sync-delay 0' >> redis.conf
+        {% if inventory_hostname == 'db1' %}echo 'replicaof 10.77.204.12 6379' >> redis.conf{% endif %}
+
+        systemctl restart redis-server
+      args: {chdir: /etc/redis}
 """
 
 
@@ -106,14 +110,26 @@ def test_a_compose_application_that_loses_an_order_fails_only_that_check(tmp_pat
     assert verdicts == {"none is lost": "fail", "the file is there": "pass"}
 
 
-def test_the_twin_of_a_playbook_recovers_from_an_interface_that_was_down(tmp_path):
-    (tmp_path / "hosts").write_text("[web]\nweb1 ansible_host=10.77.204.11\n")
-    (tmp_path / "site.yml").write_text(PLAYBOOK)
-    site = ["--inventory", "hosts", "--playbook", "site.yml"]
-    new_project(tmp_path, "wtwin", "10.77.203.0/24", *site, "--load", "curl -fsS -m 1 http://10.77.204.11/")
-    edit(tmp_path / "roles/wtwin/system.yml", units={"web": ["pages.service"]}, longest_outage="10s")
-    down = {"type": "interface", "nodes": ["web1"], "at": "2s", "for": "2s"}
-    with cluster(tmp_path, "wtwin"):
-        results = run(tmp_path, down, duration="16s")
-    assert results["verdict"] == "pass"
-    assert 0 < results["load"]["answered"] < results["load"]["operations"]
+class TestTheTwinOfAPlaybook:
+    @pytest.fixture(scope="class")
+    def twin(self, tmp_path_factory):
+        folder = tmp_path_factory.mktemp("wtwin")
+        (folder / "hosts").write_text("[db]\ndb1 ansible_host=10.77.204.11\ndb2 ansible_host=10.77.204.12\n")
+        (folder / "site.yml").write_text(PLAYBOOK)
+        site = ["--inventory", "hosts", "--playbook", "site.yml", "--load", "redis://10.77.204.12"]
+        new_project(folder, "wtwin", "10.77.203.0/24", *site)
+        with cluster(folder, "wtwin"):
+            edit(folder / "roles/wtwin/system.yml", longest_outage="20s")
+            yield folder
+
+    def test_it_recovers_from_an_interface_that_was_down(self, twin):
+        down = {"type": "interface", "nodes": ["db2"], "at": "2s", "for": "2s"}
+        assert run(twin, down, duration="12s")["outages"]
+
+    def test_the_grid_finds_the_primary_and_the_writes_that_its_crash_loses(self, twin):
+        call(twin, "grid", "--only", "db/redis-server (active),crashed", "--labs", "1", status=10)
+        summary = last_campaign(twin)
+        (cell,) = [cell for cell in summary.grid.cells if cell.has_failed]
+        assert (cell.row, cell.hosts) == ("db/redis-server (active)", ["db2"])
+        assert cell.lost > 0
+        assert [finding.kind for finding in summary.findings] == [LOST_WRITES]

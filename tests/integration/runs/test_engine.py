@@ -92,7 +92,8 @@ def test_a_suite_heals_a_run_whose_engine_is_killed_and_goes_on(whole):
     os.kill(engine, signal.SIGKILL)
     assert process.wait(PLAYBOOK_TIMEOUT_S) == 11
     killed, following = newest_suite(whole)["runs"]
-    assert "killed by SIGKILL" in killed["reasons"][0] and following["verdict"] == "pass"
+    assert (killed["verdict"], following["verdict"]) == ("unknown", "pass")
+    assert "SIGKILL" in killed["reasons"][0]
 
 
 @pytest.mark.slow
@@ -104,8 +105,8 @@ def test_an_interrupted_suite_heals_and_judges_its_run_and_starts_no_other(whole
     assert process.wait(PLAYBOOK_TIMEOUT_S) == 99
     wait_until(lambda: set(whole.runs_dir.glob("*-suite/suite.json")) - before, "the suite's record")
     interrupted, *others = newest_suite(whole)["runs"]
-    assert "interrupted by the user" in interrupted["reasons"][0]
-    assert [run["reasons"] for run in others] == [["It was not run."]] * 2
+    assert record(whole.runs_dir / interrupted["run"], "results.json")["aborted"]
+    assert [bool(run["run"]) for run in others] == [False, False]
 
 
 @pytest.mark.slow

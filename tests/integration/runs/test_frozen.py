@@ -60,8 +60,8 @@ def test_ctrl_c_heals_and_collects_a_host_whose_session_is_frozen(whole, host, w
         process.send_signal(signal.SIGINT)
         assert process.wait(SOON_S) == 11
         assert is_clean(whole)
-    (reason,) = record(whole.newest(), "results.json")["reasons"]
-    assert reason.startswith("The run was interrupted by the user")
+    results = record(whole.newest(), "results.json")
+    assert results["reasons"] == [results["aborted"]]
 
 
 def test_a_search_replaces_a_frozen_agent_and_ends_with_its_budget(whole, tmp_path):

@@ -8,6 +8,9 @@ import gzip
 import shutil
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Doubt
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Results
+from judging import assert_judged
 from support import HERE, record
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
@@ -35,10 +38,8 @@ def test_its_requests_reach_the_cluster_and_are_judged(lab, tmp_path):
 def test_one_that_does_not_import_is_one_error_before_the_start(lab, tmp_path):
     outcome, results = run_with(lab, tmp_path, "import shop_helpers")
     (reason,) = results["reasons"]
-    assert (
-        outcome.status == 12
-        and "does not import: locustfile.py:1: ModuleNotFoundError: No module named 'shop_helpers'" in reason
-    )
+    assert outcome.status == 12
+    assert "locustfile.py:1: ModuleNotFoundError" in reason
 
 
 def test_one_with_a_required_option_is_refused_before_the_start(lab, tmp_path):
@@ -69,8 +70,9 @@ def test_a_user_whose_login_fails_keeps_trying(lab, tmp_path):
 
 def test_a_locustfile_that_quits_early_does_not_pass(lab, tmp_path):
     quitting = "\nclass Boss(HttpUser):\n    tasks = [lambda user: user.environment.runner.quit()]\n"
-    outcome, results = run_with(lab, tmp_path, USERS + quitting)
-    assert outcome.status == 11 and "Generator observer1-0 did not finish." in results["reasons"]
+    outcome, _results = run_with(lab, tmp_path, USERS + quitting)
+    assert outcome.status == 11
+    assert_judged(Results.read(lab.newest()), "load", "unknown", doubt=Doubt.UNDECIDED)
 
 
 def test_a_user_that_stops_waits_before_it_starts_again(lab, tmp_path):

@@ -8,6 +8,8 @@ import json
 import xml.etree.ElementTree as ET
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Results
+from judging import assert_judged
 from support import HERE, STATE_DIR, record
 
 pytestmark = pytest.mark.lab
@@ -90,7 +92,8 @@ def test_stale_reads_are_found(whole):
     assert {name: check["verdict"] for name, check in checks.items()} == {
         "linearizable-register": "fail", "linearizable-set": "fail", "transaction-isolation": "fail"
     }  # fmt: skip
-    assert any("n3 read" in anomaly["message"] for anomaly in checks["linearizable-register"]["anomalies"])
+    anomalies = checks["linearizable-register"]["anomalies"]
+    assert "n3" in {operation["node"] for anomaly in anomalies for operation in anomaly["operations"]}
     assert results["faults"][0]["proved"] is True
 
 
@@ -100,10 +103,7 @@ def test_a_node_that_does_not_exist_is_one_error_before_anything_is_touched(lab)
     on_node = lab.on("n1", "ls /var/lib/foundation-testbed/runs")
     outcome = lab.playbook("run", "-e", f"scenario={HERE / 'scenarios' / 'unknown_node.yml'}")
     assert outcome.status == 12
-    assert (
-        "unknown_node.yml:20: conditions[0].groups.minority: given 'n9'; allowed: n1, n2, n3"
-        in outcome.output
-    )
+    assert "unknown_node.yml:20: conditions[0].groups.minority:" in outcome.output
     assert sorted(lab.runs_dir.iterdir()) == runs
     assert lab.on("n1", "ls /var/lib/foundation-testbed/runs") == on_node
 
@@ -117,7 +117,7 @@ def test_an_unhealthy_cluster_is_unknown_and_nothing_is_broken(whole):
         whole.on("n2", "systemctl start etcd")
     results = record(whole.newest(), "results.json")
     assert (outcome.status, results["verdict"]) == (13, "unknown")
-    assert any("n2 was not healthy before the run" in reason for reason in results["reasons"])
+    assert "n2" in assert_judged(Results.read(whole.newest()), "ending", "unknown").summary
     assert "programs" not in outcome.output and not (whole.newest() / "ledger.jsonl").exists()
     assert whole.playbook("verify").status == 0
 
@@ -133,7 +133,7 @@ def test_a_rule_removed_behind_its_back_is_unknown(whole):
     results = record(controller.folder, "results.json")
     assert (outcome.status, results["verdict"]) == (11, "unknown")
     assert results["faults"][0]["proved"] is False
-    assert any("n3" in reason for reason in results["reasons"])
+    assert not results["faults"][0]["evidence"]["nodes"]["n3"]["proved"]
 
 
 @pytest.mark.safety
@@ -152,7 +152,7 @@ def test_a_host_whose_key_is_not_the_labs_is_unreachable(whole):
         known_hosts.write_text(right)
     results = record(whole.newest(), "results.json")
     assert (outcome.status, results["verdict"]) == (4, "unknown"), outcome.output[-2000:]
-    assert any("n3 is unreachable" in reason for reason in results["reasons"])
+    assert "n3" in assert_judged(Results.read(whole.newest()), "ending", "unknown").summary
 
 
 @pytest.mark.slow

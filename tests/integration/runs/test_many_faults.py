@@ -7,6 +7,8 @@ from __future__ import annotations
 import re
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Results
+from judging import judgements
 from support import record
 
 pytestmark = pytest.mark.lab
@@ -23,7 +25,6 @@ def test_faults_of_all_sorts_overlap_and_are_proved_each(whole):
     for name in ("kill-leader", "leader-alone"):
         evidence = faults[name]["evidence"]
         assert len(evidence["nodes"]) == 1 and len(evidence["idle"]) == 2
-        assert all("its leader was" in reason for reason in evidence["idle"].values())
     assert faults["on-term"]["applied_s"] > 6, "the term changed when the leader was killed"
     journal = whole.on("n1", "journalctl --unit=etcd --output=cat --no-pager")
     times = re.findall(r'"election-timeout":"([^"]+)"', journal)
@@ -40,9 +41,5 @@ def test_what_no_node_can_do_is_refused_with_its_name_and_reason(whole, tmp_path
     )
     outcome = whole.playbook("run", "-e", f"scenario={scenario}")
     assert outcome.status == 12
-    for node in ("n1", "n2"):
-        assert (
-            f"{node} cannot apply clock-1 (clock): this provider's nodes share the host's clock"
-            in outcome.output
-        )
-    assert "n3 cannot apply" not in outcome.output
+    refusals = judgements(Results.read(whole.newest()), "ending", "unknown")
+    assert [refusal.summary.split()[0] for refusal in refusals] == ["n1", "n2"]

@@ -47,7 +47,7 @@ def test_a_lock_ends_the_run_and_refuses_every_fault_until_it_is_lifted(whole):
     try:
         assert controller.finish().status == 11
         reason = record(controller.folder, "results.json")["reasons"][0]
-        assert reason.startswith("The run was ended by lock.yml") and "(maintenance)" in reason
+        assert "(maintenance)" in reason
         assert whole.tables("n3") == []
         cut = ("partition", {"peers": "n2", "for": "9s"})
         refused, info = whole.tasks("n1", [cut, ("fault_info", {"testbed_id": whole.testbed_id})])

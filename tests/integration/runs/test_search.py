@@ -12,6 +12,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.agent import mo
 from ansible_collections.foundation.testbed.plugins.module_utils.containers.copies import copy_of
 from ansible_collections.foundation.testbed.plugins.module_utils.paths import AGENT
 from ansible_collections.foundation.testbed.tests.support.terminal import answer_at_terminal
+from judging import last_campaign
 from own_project import call
 from power_lab import paths_of
 from searching import Searching, is_clean
@@ -52,9 +53,10 @@ def test_a_search_finds_stale_reads_and_resumes_after_a_kill(whole, tmp_path):
     with Searching(whole, tmp_path, "resume=true", **STALE) as search:
         search.wait_for(lambda: len(search.episodes()) > len(before), "a further episode")
     assert search.process.returncode == 10, search.output
-    assert search.episodes()[: len(before)] == before and "The search was interrupted" in search.output
+    assert search.episodes()[: len(before)] == before
+    assert search.summary().ended_early
     pages = [path.read_text() for path in tmp_path.glob("*/records/stale-reads-*/report.html")]
-    assert any('id="finding"' in page and "This is impossible" in page for page in pages)
+    assert any('id="finding"' in page for page in pages)
     assert is_clean(whole) and whole.playbook("healthy").status == 0
 
 
@@ -95,7 +97,7 @@ def test_an_operator_ends_a_search(whole, tmp_path, playbook):
             assert search.process.wait(PLAYBOOK_TIMEOUT_S) == 11, search.output
         finally:
             whole.playbook("unlock")
-    assert "The search ended early" in search.output and list(tmp_path.glob("*/report.html"))
+    assert search.summary().ended_early and list(tmp_path.glob("*/report.html"))
     assert is_clean(whole) and whole.playbook("healthy").status == 0
 
 
@@ -121,8 +123,8 @@ def test_shards_draw_different_plans_and_pass_only_together(whole, tmp_path):
         with Searching(whole, folder, *given, search=STALE["search"]) as search:
             assert search.process.wait(PLAYBOOK_TIMEOUT_S) == 0, search.output
         seeds += [each["seed"] for each in search.episodes()]
-        output = call(tmp_path, "merge", "shards", status=11 if number == 1 else 0)
-    assert f"{len(set(seeds))} episodes searched" in output
+        call(tmp_path, "merge", "shards", status=11 if number == 1 else 0)
+    assert last_campaign(tmp_path).totals.searched == len(set(seeds))
 
 
 @pytest.mark.slow

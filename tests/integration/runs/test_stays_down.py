@@ -33,8 +33,6 @@ def test_a_server_that_cannot_start_again_fails_and_is_reset_for_the_next_scenar
     assert (outcome.status, killed["verdict"], bridge["verdict"]) == (10, "fail", "pass"), outcome.output[
         -4000:
     ]
-    assert killed["reasons"][0].startswith("etcd on n1 did not come back: it was started, and exited again.")
+    assert [(server["node"], server["exited"]) for server in killed["down"]] == [("n1", True)]
     assert "permission denied" in " ".join(killed["down"][0]["lines"])
-    table = outcome.output.rpartition("report, or reason")[2]
-    assert "Resetting" in outcome.output and "etcd on n1 did not come back" in table
     assert bridge["machine"]["lab"] > 0

@@ -102,9 +102,9 @@ class Arrival(NamedTuple):
 
 @dataclass
 class Run:
-    """What a run printed, and the datagrams that arrived; times are in seconds of the run."""
+    """What a run left open, by host, and the datagrams that arrived; times are in seconds of the run."""
 
-    output: str
+    stays_open: dict[str, str]
     arrivals: list[Arrival]
 
     def between(self, sender, receiver, from_s=START_S + 0.2, to_s=END_S - 0.2):
@@ -187,7 +187,7 @@ def run(folder: Path, fault, *others) -> Run:
         "success_criteria": {"error_rate": 0.9},
     }
     write(folder / "scenarios/cut.yml", yaml.safe_dump(scenario))
-    output = call(folder, "run", "-i", NAME, "cut")
+    call(folder, "run", "-i", NAME, "cut")
     results = json.loads((folder / "runs/latest/results.json").read_text())
     cut = results["faults"][0]
     start_s = datetime.fromisoformat(cut["applied_at"]).timestamp() - cut["applied_s"]
@@ -201,7 +201,9 @@ def run(folder: Path, fault, *others) -> Run:
                 arrivals.append(
                     Arrival(sender, host, way, float(sent_s) - start_s, float(arrived_s) - float(sent_s))
                 )
-    return Run(output, arrivals)
+    figures = {host: node["figures"] for host, node in cut["evidence"]["nodes"].items()}
+    stays_open = {host: str(own["stays_open"]) for host, own in figures.items() if own.get("stays_open")}
+    return Run(stays_open, arrivals)
 
 
 @pytest.fixture(params=["netem", "nfqueue"])
@@ -223,7 +225,7 @@ def test_a_partition_cuts_every_way_between_its_sides_and_no_other(site):
     # Both balancers hold the address, and lb1 keeps announcing it, but not across the cut.
     assert cut.holds_floating("lb1", 6, 9) and cut.holds_floating("lb2", 6, 9)
     assert sum(one.way == "floating" for one in cut.between("near", "lb2", 6, 9)) > 40
-    assert "left open" not in cut.output
+    assert cut.stays_open == {}
 
 
 def test_a_partition_that_one_host_applies_cuts_its_multicast_too(site):
@@ -266,7 +268,7 @@ def test_a_floating_address_is_cut_only_while_the_peer_holds_it(site, fault):
     assert "floating" in cut.ways("near", "lb1", START_S + 0.2, 4) & cut.ways("near", "lb1", 6, END_S - 0.2)
     # A link follows a move some milliseconds late.
     assert len(cut.between("near", "lb2")) - sum(one.way in TO_ALL for one in cut.between("near", "lb2")) <= 2
-    assert "Fault cut on near left open: its multicast and broadcast" in cut.output
+    assert "multicast" in cut.stays_open["near"]
 
 
 def test_a_balancer_that_loses_its_clients_no_longer_claims_the_address(site):
@@ -281,4 +283,4 @@ def test_a_balancer_that_loses_its_clients_no_longer_claims_the_address(site):
 def test_a_floating_address_behind_the_router_is_named_as_open(site):
     cut = run(site, {"type": "link", "loss": 100, "nodes": ["far"], "peers": ["lb1"]})
     assert cut.ways("far", "lb1") == {"floating"}
-    assert f"Fault cut on far left open: {FLOATING}, if held by lb1 (a router lies between)." in cut.output
+    assert FLOATING in cut.stays_open["far"]

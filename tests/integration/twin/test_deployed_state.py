@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 import re
 import signal
@@ -19,6 +18,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths impor
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.open_line import OPEN_UNITS
+from judging import last_campaign
 from own_project import call, cluster
 from support import ROOT, STATE_DIR, kill_tree, left_on_machine, traces_on_machine, wait_until
 
@@ -125,14 +125,9 @@ def damage(site):
         call(site, "ssh", host, DAMAGE)
 
 
-def summary(site):
-    return json.loads(max(site.glob("runs/*search*/campaign.json"), key=os.path.getmtime).read_text())
-
-
 def test_the_first_up_fills_in_the_tiers_and_the_next_run_needs_no_deployment(deployed):
     site, output = deployed
-    assert "roles/site/system.yml now lists what the playbooks have started" in output
-    assert "No tier lists" not in output
+    assert "roles/site/system.yml" in output
     units = yaml.safe_load((site / "roles/site/system.yml").read_text())["units"]
     assert units == {"web": ["app", "worker@main"]}
     assert PLAYBOOKS_RUN not in call(site, "run", "calm")
@@ -152,7 +147,7 @@ def test_damaged_files_and_a_stopped_unit_that_is_not_enabled_come_back(site):
 def test_a_locked_twin_is_not_restored(site):
     call(site, "lock")
     try:
-        assert "this host is locked" in call(site, "reset", status=2)
+        assert "locked" in call(site, "reset", status=2)
     finally:
         call(site, "unlock")
 
@@ -178,7 +173,7 @@ def test_a_search_in_two_labs_passes_a_correct_site_and_leaves_it_as_deployed(si
     output = call(site, "search", "kills", "--labs", "2", "--budget", "150s", "--min-episodes", "4")
     assert "Going on without lab" not in output
     assert "playbooks ran again" not in output
-    assert summary(site)["totals"].get("exits", 0) == 0
+    assert last_campaign(site).totals.exits == 0
     assert left_on_machine(traces, copy) == []
     assert state(site) == before
 
@@ -201,7 +196,7 @@ def test_a_kept_state_is_for_root_alone_comes_back_without_the_playbooks_and_goe
 
 
 def test_a_search_finds_a_server_that_is_not_enabled_and_regress_shows_it_again(site):
-    output = call(site, "search", "boots", "--labs", "1", "--budget", "300s", status=10)
+    output = call(site, "search", "boots", "--labs", "1", "--budget", "300s", "--fail-fast", status=10)
     assert "app.service" in output
     assert "playbooks ran again" not in output
     call(site, "regress", status=10)
@@ -243,7 +238,7 @@ def test_the_grid_reports_a_site_that_does_not_survive_a_cold_start_and_fills_it
     set_variables(site, page="/run/page")
     call(site, "up")
     call(site, "grid", "--only", "cold start,paused,rebooted", "--labs", "2", status=10, timeout_s=800)
-    found = Summary.read(max(site.glob("runs/*-grid-*")))
+    found = last_campaign(site)
     states = {cell.column: cell.state for cell in found.grid.cells}
     assert (states["cold start"], states["paused"]) == ("broken", "held")
     assert "cold start" in [finding.kind for finding in found.findings]

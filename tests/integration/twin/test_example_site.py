@@ -10,6 +10,8 @@ import shutil
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import RESTARTS_ALL
+from judging import assert_judged, last_results
 from own_project import call
 from support import ROOT, left_on_machine, traces_on_machine
 
@@ -111,21 +113,23 @@ def test_the_upgrade_drops_no_request_and_its_load_ends_soon_after_it(site):
 
 
 def test_an_upgrade_that_does_not_drain_fails(site):
-    said = call(site, "run", "upgrade.yml", "-e", "upgrade_drains=false", status=10)
-    assert "status 503" in said
+    call(site, "run", "upgrade.yml", "-e", "upgrade_drains=false", status=10)
+    assert any("503" in error.error for error in last_results(site).load.errors)
 
 
 def test_only_a_second_run_shows_that_the_site_s_playbook_has_converged(site):
     call(site, "ssh", BALANCERS[1], "systemctl disable haproxy")
     run(site, {"type": "action", "name": "redeploy", "twice": True, "for": "10m"}, "620s")
-    (playbook,) = json.loads((site / "runs/latest/results.json").read_text())["playbooks"]
-    assert playbook["ending"].endswith("changed something, none in its second run.")
+    (playbook,) = last_results(site).playbooks
+    assert playbook.has_succeeded and playbook.tasks
+    assert all(task.from_s < playbook.again_s for task in playbook.tasks)
 
 
 def test_deploying_again_passes_unless_a_role_restarts_both_balancers(site):
-    assert "0 tasks changed" in call(site, "run", "site.yml")
-    said = call(site, "run", "site.yml", "-e", "@rollout_mistakes.yml", status=10)
-    assert "Deploying again restarted haproxy" in said
+    call(site, "run", "site.yml")
+    assert last_results(site).playbooks[0].tasks == []
+    call(site, "run", "site.yml", "-e", "@rollout_mistakes.yml", status=10)
+    assert_judged(last_results(site), "playbooks", "fail", kind=RESTARTS_ALL, subject="haproxy")
 
 
 def test_no_file_of_the_user_has_changed_and_none_has_the_vault_s_value(site):

@@ -14,6 +14,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from judging import assert_judged, last_results
 from own_project import call, cluster
 from support import ROOT, running_labs
 
@@ -155,7 +156,7 @@ def test_a_policy_that_does_not_cover_an_oom_kill_never_passes(site):
     systemd_sees_it = Path("/sys/fs/cgroup/cgroup.controllers").exists()
     call(site[0], "run", "-i", NAME, "oom", status=10 if systemd_sees_it else 11)
     assert results(site)["faults"][0]["proved"]
-    assert any("restarts" in reason or "on-abort" in reason for reason in results(site)["reasons"])
+    assert_judged(last_results(site[0]), "restarts", "fail" if systemd_sees_it else "unknown")
 
 
 def test_a_repository_that_is_not_listed_is_closed(site):

@@ -143,7 +143,7 @@ def test_the_holder_sees_its_link_fail_and_gets_back_all_but_the_floating_addres
 
 def test_an_interface_that_a_host_lacks_is_refused(site):
     output = site.run_faults({"nodes": ["lb1"], "name": "eth3", "at": "3s", "for": "6s"}, status=12)
-    assert "name: on lb1, given 'eth3'; allowed: eth1, eth2" in output
+    assert "'eth3'" in output and "eth1, eth2" in output
 
 
 @pytest.mark.safety

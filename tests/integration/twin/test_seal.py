@@ -292,7 +292,7 @@ def test_a_run_stores_nothing_of_the_vault(site):
     scenario = {"name": "calm", "system": "sealtwin", "duration": "3s"}
     (site.folder / "runs").mkdir(exist_ok=True)
     (site.folder / "runs/calm.yml").write_text(yaml.safe_dump(scenario))
-    assert "verdict PASS" in call(site.folder, "run", "runs/calm.yml")
+    call(site.folder, "run", "runs/calm.yml")
     stored = b"".join(path.read_bytes() for path in (site.folder / "runs").rglob("*") if path.is_file())
     assert VALUE.encode() not in stored
     assert PASSWORD.encode() not in stored

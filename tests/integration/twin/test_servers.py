@@ -10,10 +10,12 @@ from pathlib import Path
 
 import pytest
 import yaml
+from judging import assert_judged, last_results
 from own_project import call, cluster
+from support import record
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
-NAME = "servers"
+NAME = "ordinary"
 WEB, DATABASE = "10.77.141.11", "10.77.141.12"
 SHARED = ("vm.swappiness", "net.core.rmem_max", "net.core.netdev_max_backlog")
 OWN = ("kernel.shmmni", "net.core.somaxconn")
@@ -147,13 +149,15 @@ def test_this_machines_settings_are_untouched_and_the_nodes_own_hold_after_a_reb
 
 
 def test_a_partition_is_proved_behind_firewalls_and_the_settings_without_effect_are_listed(site):
-    names = ", ".join([*sorted(SHARED), str(TUNED)])
-    note = f"4 kernel settings would need `provider: vm` to take effect: {names} on"
-    assert note in site.output
-    output = call(site.folder, "run", "-i", NAME, "cut.yml")
-    assert note in output
-    assert "answered no ping before it" in output
+    names = [*sorted(SHARED), str(TUNED)]
+    assert ", ".join(names) in site.output
+    call(site.folder, "run", "-i", NAME, "cut.yml")
     (run,) = site.folder.glob("runs/*-cut")
+    assert {host: set(own) for host, own in record(run)["without_effect"].items()} == {
+        "web": set(names),
+        "db": set(names),
+    }
+    assert_judged(last_results(site.folder), "kernel_settings", "pass")
     metrics = json.loads((run / "metrics.json").read_text())
     assert metrics["problems"] == []
     assert {"web", "db"} <= {line["labels"]["node"] for line in metrics["series"][0]["lines"]}
@@ -168,5 +172,4 @@ def test_facts_follow_new_limits_and_a_task_that_needs_a_kernel_is_named(site):
     write(site.folder / f"inventories/{NAME}/cluster.yml", yaml.safe_dump(larger))
     write(site.folder / "site.yml", yaml.safe_dump([{"hosts": "all", "tasks": tasks}]))
     output = call(site.folder, "up", "-i", NAME, status=2)
-    assert "The task 'Load a module'" in output
-    assert "cannot load or remove kernel modules. Set `provider: vm`" in output
+    assert "`provider: vm`" in output.rpartition("'Load a module'")[2]

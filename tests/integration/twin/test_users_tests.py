@@ -8,6 +8,9 @@ import json
 
 import kiosk
 import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Doubt
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Results
+from judging import assert_judged, failed_regression, last_campaign, last_results
 from own_project import call, cluster
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
@@ -60,7 +63,8 @@ def twin(tmp_path_factory):
 
 class TestOnATwin:
     def test_a_harmless_fault_passes(self, twin):
-        assert "after the faults: 3 tests passed, 0 failed" in call(twin, "run", "pause")
+        call(twin, "run", "pause")
+        assert [check.verdict for check in last_results(twin).named_checks] == ["pass"] * 3
 
     def test_a_crash_fails_both_kinds_of_test_and_their_output_is_not_stored(self, twin):
         assert kiosk.SECRET in call(twin, "run", "kill", status=10)
@@ -73,27 +77,32 @@ class TestOnATwin:
 
     def test_what_failed_before_is_no_finding(self, twin):
         verify_with(twin, "tests")
-        assert "Tests fail before any fault" in call(twin, "run", "kill", status=11)
+        call(twin, "run", "kill", status=11)
+        assert "test_the_prices_exist" in assert_judged(last_results(twin), "ending", "unknown").summary
         verify_with(twin, "tests", allow_failing=True)
-        assert "Not judged, as they failed before" in call(twin, "run", "kill")
+        call(twin, "run", "kill")
+        assert_judged(last_results(twin), "users_tests", "pass", doubt=Doubt.NOT_CHECKED)
 
     def test_a_run_in_which_no_test_ran_is_unknown(self, twin):
         verify_with(twin, "tests", arguments=["-k", "nothing_like_it"])
-        assert "No test ran in tests" in call(twin, "run", "pause", status=11)
+        call(twin, "run", "pause", status=11)
+        assert_judged(last_results(twin), "ending", "unknown")
 
     def test_a_missing_path_is_bad_input(self, twin):
         verify_with(twin, "tset")
-        assert "verify: given 'tset'" in call(twin, "run", "pause", status=12)
+        assert "'tset'" in call(twin, "run", "pause", status=12)
 
     def test_a_search_names_its_finding_after_the_test(self, twin):
         verify_with(twin, "tests/test_kiosk.py::test_the_prices_exist")
-        assert PRICES in call(twin, "search", "kiosk", "--budget", "150s", "--labs", "1", status=10)
+        call(twin, "search", "kiosk", "--budget", "150s", "--labs", "1", "--fail-fast", status=10)
+        assert f"check: {PRICES}" in [finding.kind for finding in last_campaign(twin).findings]
 
     def test_a_regression_sees_the_test_fail_again(self, twin):
         verify_with(twin, "tests/test_kiosk.py::test_the_prices_exist")
         certified = {"finding": {"kind": f"check: {PRICES}", "failed": 1000, "runs": 1000}}
         kiosk.write_files(twin, {"findings/lost.yml": kiosk.scenario("kill") | certified})
-        assert "seen again" in call(twin, "regress", "lost", "--labs", "1", status=10)
+        call(twin, "regress", "lost", "--labs", "1", status=10)
+        assert_judged(Results.read(failed_regression(twin)), "users_tests", "fail", subject=PRICES)
 
 
 def test_on_the_testbeds_own_inventory_the_tests_leave_the_observer_out(tmp_path):
@@ -110,5 +119,6 @@ def test_on_the_testbeds_own_inventory_the_tests_leave_the_observer_out(tmp_path
     kiosk.write_files(tmp_path, FILES | own)
     verify_with(tmp_path, "tests", "verify.yml")
     with cluster(tmp_path, "mokiosk"):
-        assert "before the faults: 3 tests passed, 0 failed" in call(tmp_path, "run", "kill", status=10)
+        call(tmp_path, "run", "kill", status=10)
+    assert len(last_results(tmp_path).named_checks) == 3
     assert set(failed_tests(tmp_path)) == {PRICES, "verify.yml"}

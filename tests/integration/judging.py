@@ -1,0 +1,53 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What runs and campaigns have concluded, as fields. Unit tests check the sentences."""
+
+from __future__ import annotations
+
+import os
+
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Results
+
+
+def last_results(project):
+    """Return the results of a project's last run."""
+    return Results.read(project / "runs/latest")
+
+
+def last_campaign(project):
+    """Return the summary of a project's last search or grid."""
+    return Summary.read_file(max(project.glob("runs/*/campaign.json"), key=os.path.getmtime))
+
+
+def finding_names(project):
+    """Return the names of the findings of a project's last search or grid."""
+    return {finding.name for finding in last_campaign(project).findings}
+
+
+def failed_regression(project):
+    """Return the folder of the run with which a project's last `regress` has failed."""
+    (run,) = max(project.glob("runs/*regress*"), key=os.path.getmtime).glob("records/*")
+    return run
+
+
+def judgements(results, rule, verdict, kind=None, excused_by=None, **fields):
+    """Return the judgements of a rule with this verdict, kind of failure, name of an excuse and `fields`."""
+    matching = []
+    for judgement in results.judgements:
+        wanted = {"rule": rule, "verdict": verdict, **fields}
+        if any(getattr(judgement, name) != value for name, value in wanted.items()):
+            continue
+        if kind and kind not in judgement.kinds:
+            continue
+        if excused_by and not (judgement.excuse and judgement.excuse.name == excused_by):
+            continue
+        matching.append(judgement)
+    return matching
+
+
+def assert_judged(results, rule, verdict, **wanted):
+    """Return the first of these `judgements`; fails with all that were no plain pass if there is none."""
+    matching = judgements(results, rule, verdict, **wanted)
+    assert matching, [judgement for judgement in results.judgements if judgement.summary]
+    return matching[0]
