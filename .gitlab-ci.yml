@@ -1,5 +1,6 @@
 ---
-# Merge requests get smoke.yml, a schedule the whole pipeline. docs/reference/pipeline.md states what has been tried.
+# Merge requests get smoke.yml and `make test`; a schedule gets the whole pipeline, a seventh of the slow tests and a search.
+# docs/reference/pipeline.md states what has been tried.
 image: debian:12
 
 variables:
@@ -24,6 +25,24 @@ smoke:
   timeout: 10 minutes
   script:
     - make pipeline PIPELINE=smoke.yml
+
+tests:
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+  timeout: 1 hour
+  script:
+    - make test
+  artifacts: &logs
+    when: on_failure
+    paths: [.cache/tests/*.log]
+
+slow-tests:
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+  timeout: 3 hours
+  script:
+    - make test-labs PART="$(date +%u)/7"
+  artifacts: *logs
 
 nightly:
   rules:
