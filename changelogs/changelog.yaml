@@ -1867,3 +1867,24 @@ releases:
         name: twin_images
         namespace: ''
     release_date: '2027-01-02'
+  0.28.1:
+    changes:
+      bugfixes:
+        - A kill counts as proved although one of its processes waits for the disk
+          before it dies.
+        - A twin's reset no longer fails if a host that has booted is too busy to
+          answer a second time.
+        - The grid repeats a reboot for longer if the host was slow to shut down,
+          as a container is that ignores SIGTERM. Such a cell stayed undecided.
+        - The map names no active host from a unit's wakeups alone. The grid then
+          crashes and pauses each host, instead of leaving the cells undecided.
+      minor_changes:
+        - The workflows for GitHub and GitLab run ``make test`` for each change, and
+          a seventh of the slow lab tests each night.
+        - '``testbed grid`` begins its playbook cells at once, so that they no longer
+          run alone at its end.'
+      release_summary: The grid of a correct site ends sooner, and fewer of its cells
+        stay undecided on a busy machine.
+    fragments:
+      - 0.28.1.yml
+    release_date: '2027-01-02'
