@@ -15,7 +15,7 @@ ROOT = Path(__file__).resolve().parents[3]
 # Every other fault type has faults/test_fault_TYPE.py.
 TESTED_ELSEWHERE = {
     "action": "labs/test_ways_in.py::test_a_role_",
-    "interface": "labs/test_ways_in.py::test_the_twin_",
+    "interface": "labs/test_ways_in.py::TestTheTwinOfAPlaybook::test_it_recovers",
     "partition": "runs/test_main_job.py::test_a_partition_passes",
 }
 
