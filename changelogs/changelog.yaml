@@ -1870,6 +1870,7 @@ releases:
   0.28.1:
     changes:
       bugfixes:
+        - A short ``hold`` of several units no longer leaves one down, and fails the run, because systemd had not begun to stop it.
         - A kill counts as proved although one of its processes waits for the disk
           before it dies.
         - A twin's reset no longer fails if a host that has booted is too busy to

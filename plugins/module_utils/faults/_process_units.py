@@ -66,7 +66,8 @@ def start_again(undo: Undo, others: Sequence[Undo]) -> list[str]:
     Returns the dependents that would have stayed down.
     """
     states = service_units.show(must_run(undo, others))
-    down = [state.name for state in states if not state.up]
+    # The fault's stop may still wait for other units. A start replaces that job.
+    down = [state.name for state in states if not state.up or state.job]
     if down:  # a socket fails if it cannot start its service, and must come up before that does
         down += [state.name for state in service_units.show(undo.get("sockets", ())) if not state.up]
     _start(down)
