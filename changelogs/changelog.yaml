@@ -1871,6 +1871,7 @@ releases:
     changes:
       bugfixes:
         - A short ``hold`` of several units no longer leaves one down, and fails the run, because systemd had not begun to stop it.
+        - Two generators that write to one store no longer collide at the end of the load, which made the run ``unknown``.
         - A kill counts as proved although one of its processes waits for the disk
           before it dies.
         - A twin's reset no longer fails if a host that has booted is too busy to

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import fcntl
+import os
 from collections.abc import Iterator
 from typing import Optional
 
@@ -18,7 +20,12 @@ WORK_S = 10.0
 def note(store: Store) -> None:
     """Note a place before anything is sent to it, so that it is removed even if this process dies."""
     STORE_PLACES.mkdir(mode=0o700, parents=True, exist_ok=True)
-    write_json(STORE_PLACES / f"{store['place']}.json", store)
+    folder = os.open(STORE_PLACES, os.O_RDONLY)
+    try:
+        fcntl.flock(folder, fcntl.LOCK_EX)  # the generators of a host note the same place
+        write_json(STORE_PLACES / f"{store['place']}.json", store)
+    finally:
+        os.close(folder)
 
 
 def create(store: Store, first_value: Optional[str] = None) -> str:
