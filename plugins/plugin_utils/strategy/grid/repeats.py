@@ -84,8 +84,9 @@ def _next_plan(cell: GridCell, usual: FaultPlan, progress: CellProgress, space: 
 def _stretch(progress: CellProgress, usual: FaultPlan) -> int:
     """Return by what factor a cell's `usual` plan must be longer, as its void runs were too short."""
     undecided = [episode for episode in progress.void if episode.outcome.void == Doubt.UNDECIDED]
-    late_ms = 1000 * LATE_MARGIN * max((episode.outcome.late_s for episode in progress.void), default=0.0)
-    missed_lengths = max((int(late_ms // fault.for_ms) for fault in usual.faults), default=0)
+    late_s = max([0.0, *(episode.outcome.late_s for episode in progress.void)])
+    needed_ms = min(1000 * LATE_MARGIN * late_s, HELD_MS)  # a node's records may claim any delay
+    missed_lengths = max((int(needed_ms // fault.for_ms) for fault in usual.faults), default=0)
     return 1 + len(undecided) + missed_lengths
 
 
