@@ -33,7 +33,7 @@ from ..engine.life import carry_out
 from ..engine.preflight import preflight
 from ..engine.resetting import ResetStep, Taken, reset
 from ..engine.run import Run
-from ..engine.updating import can_update
+from ..engine.updating import can_update, update_copy
 from ..engine.user import User
 from ..inputs.exit_status import ExitStatus
 from ..inputs.hand_written import as_declared
@@ -133,6 +133,8 @@ class Lab:
         plans = {name: self._create("check", each).plan for name, each in samples.items()}
         run = self._create("check", scenario)
         answers = self.hosts.each(partial(preflight, before_reset=True), run)
+        if self.is_copy and self.twin and update_copy(run, self.hosts, answers):
+            answers = self.hosts.each(partial(preflight, before_reset=True), run)
         self._is_outdated = can_update(run, answers)
         if self._is_outdated:  # the first episode updates the hosts
             answers = {name: answer | {"outdated": {}} for name, answer in answers.items()}

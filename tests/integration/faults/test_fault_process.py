@@ -190,6 +190,30 @@ def test_a_unit_that_is_slow_to_stop_proves_the_fault_and_runs_again(node, slow_
     assert node.on(NODE, f"systemctl is-active {slow_unit}").strip() == "active"
 
 
+@pytest.fixture
+def ordered_units(node):
+    """Two units. systemd stops the first only after the second, which takes 6 s to clean up."""
+    units = {
+        "first.service": ["[Service]", "ExecStart=sleep infinity"],
+        "second.service": ["[Unit]", "After=first.service", "[Service]", "ExecStart=sleep infinity",
+                           "ExecStopPost=sleep 6"],
+    }  # fmt: skip
+    for name, lines in units.items():
+        node.on(NODE, f"printf '%s\\n' {shlex.join(lines)} > /run/systemd/system/{name}")
+    names = " ".join(units)
+    node.on(NODE, f"systemctl start {names}")
+    yield list(units)
+    node.on(NODE, f"systemctl stop {names}; cd /run/systemd/system; rm {names}; systemctl daemon-reload")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("action", ["kill", "terminate"])
+def test_units_run_again_although_the_stop_of_one_still_waits_at_the_heal(node, ordered_units, action):
+    stage(node, NODE, [process(1, 3, action=action, hold=True, units=ordered_units)], pace=1).finish()
+    wait_until(lambda: not node.on(NODE, "systemctl list-jobs --no-legend").strip(), "the last job")
+    assert node.on(NODE, f"systemctl is-active {shlex.join(ordered_units)}").split() == ["active"] * 2
+
+
 @pytest.mark.slow
 def test_a_signal_that_is_ignored_proves_nothing_without_a_stop(node, slow_unit):
     last = proof(stage(node, NODE, [process(1, 4, action="terminate", units=[slow_unit])]).finish())

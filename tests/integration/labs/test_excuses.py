@@ -92,13 +92,13 @@ def test_a_queue_that_drops_all_it_holds_never_passes(project):
     run(project, None, pause, 0, workload=enqueues)
 
 
-def search(project, defects, status):
+def search(project, defects, status, budget="100s"):
     write_scenario(
         project, defects, [], excuse_starvation=True,
         workload={"type": "set", "rate": 40, "final_read_timeout": "3s"},
         search={"faults": ["isolate"], "max_faults": 1, "episode": "3s"},
     )  # fmt: skip
-    call(project, "search", "s.yml", "--labs=1", "--budget=100s", "--min-episodes=1", status=status)
+    call(project, "search", "s.yml", "--labs=1", f"--budget={budget}", "--min-episodes=1", status=status)
     return last_campaign(project)
 
 
@@ -112,7 +112,7 @@ def test_beside_busy_loops_a_second_wait_explains_a_stall_and_a_permanent_hang_i
 @pytest.mark.alone
 def test_on_a_starved_lab_a_permanent_hang_stays_open_and_prevents_a_pass(project):
     with starved_lab(OWN["testbed_id"]):
-        assert search(project, "large_reads_hang", 11).hangs
+        assert search(project, "large_reads_hang", 11, budget="240s").hangs
 
 
 @pytest.mark.alone

@@ -15,6 +15,7 @@ import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.containers import copies
 from ansible_collections.foundation.testbed.plugins.module_utils.containers.node import Node
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
+from ansible_collections.foundation.testbed.plugins.module_utils.paths import CORE_CHECKSUM
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.open_line import OPEN_UNITS
@@ -176,6 +177,16 @@ def test_a_search_in_two_labs_passes_a_correct_site_and_leaves_it_as_deployed(si
     assert last_campaign(site).totals.exits == 0
     assert left_on_machine(traces, copy) == []
     assert state(site) == before
+
+
+def test_a_copy_works_although_an_earlier_release_has_deployed_its_disks(site):
+    for name in LAB.node_names():
+        core = LAB.node(name).home / "deployed" / CORE_CHECKSUM.relative_to("/")
+        core.unlink()
+        core.write_text("earlier")
+    output = call(site, "grid", "--labs", "2", "--only", "web/app,crashed,paused", timeout_s=600)
+    assert "Going on without lab" not in output
+    assert not last_campaign(site).grid.untried
 
 
 def test_a_kept_state_is_for_root_alone_comes_back_without_the_playbooks_and_goes_with_the_next_down(site):

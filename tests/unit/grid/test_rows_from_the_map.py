@@ -74,6 +74,19 @@ def test_a_child_with_a_port_and_its_manager_are_each_hit_alone():
     )
 
 
+@pytest.mark.parametrize(
+    ("only", "tried", "verdict"),
+    [
+        (["web/nginx: only server (active)"], ["web/nginx: only server (active)"], "pass"),
+        (["Web/nginx:only server"], ["web/nginx: only server (active)"], "pass"),
+        (["web/nginx: only sever", "cache/redis"], ["cache/redis"], "unknown"),
+    ],
+)
+def test_the_row_of_one_program_can_be_named(only, tried, verdict):
+    grid = grid_on([*DEEP, REPLICA], [listener("web1/nginx/server", "81", parent="nginx")], [*only, "paused"])
+    assert (rows(grid, "unit"), grid.summary.verdict) == (tried, verdict)
+
+
 def test_each_host_is_hit_if_the_leader_is_hidden_and_the_worst_is_shown():
     mesh = [REPLICA, link("web1/nginx", "web2/nginx")]
     grid = grid_on(

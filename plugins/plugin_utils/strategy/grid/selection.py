@@ -16,6 +16,8 @@ from .grid_results import MAX_CELLS, GridResults, whole_row
 
 BROKEN = "broken"
 MAX_NAMED = 5
+PROGRAM = re.compile(r":\s*only\s+([^\s(]+)", re.IGNORECASE)
+"""The part of a row's name that says which program of a unit is hit."""
 Names = Annotated[list[str], Field(max_length=MAX_CELLS)]
 
 
@@ -36,7 +38,7 @@ class Selection(BaseModel):
 
     def has(self, row: str, column: str) -> bool:
         """Return whether a cell is selected. `db/patroni` covers the rows of its roles and programs."""
-        names = {row, whole_row(row)}
+        names = {row, whole_row(row), row.partition(" (")[0] if PROGRAM.search(row) else row}
         in_row = not self.rows or not names.isdisjoint(self.rows)
         in_column = not self.columns or column in self.columns
         return (
@@ -53,6 +55,11 @@ class Selection(BaseModel):
             if (row, column) not in known and self.has(row, column)
         ]
         names += [column for column in self.columns if column not in {cell.column for cell in selected}]
+        names += [
+            row
+            for row in filter(PROGRAM.search, self.rows)
+            if not any(Selection(rows=[row]).has(cell.row, cell.column) for cell in selected)
+        ]
         if not (names or selected or self.cells):
             names = self.rows
         return (
@@ -82,12 +89,23 @@ def select(names: Sequence[str], rows: Collection[str], columns: Collection[str]
     for name in names:
         wanted = _comparable(name)
         named_rows = [row for row in rows if wanted in map(_comparable, _names_of(row))]
+        named_rows = named_rows or _program_rows(name, rows)
         named_columns = [column for column in columns if _comparable(column) == wanted]
         if not (named_rows or named_columns or wanted == BROKEN):
             raise not_among("only", name, [*rows, *columns, BROKEN])
         selection.rows += named_rows
         selection.columns += [] if named_rows else named_columns
     return Selection(rows=sorted(set(selection.rows)), columns=sorted(set(selection.columns)))
+
+
+def _program_rows(name: str, rows: Collection[str]) -> list[str]:
+    """Return the rows that a name like `db/patroni: only postgres` may mean; only the map has programs."""
+    program = PROGRAM.search(name)
+    if not program:
+        return []
+    wanted = _comparable(name.replace(program[0], ""))
+    named = [row for row in rows if _comparable(row) == wanted]
+    return [row.replace(whole_row(row), f"{whole_row(row)}: only {program[1]}", 1) for row in named]
 
 
 def _names_of(row: str) -> list[str]:
