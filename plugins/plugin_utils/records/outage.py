@@ -85,10 +85,12 @@ class FaultCost(BaseModel):
 
     @property
     def words(self) -> str:
-        """The cost, such as `3.3 s, 165 requests failed; after the heal none, 2 requests failed`."""
+        """The cost, such as `3.3 s, 165 requests failed; after the heal 1.0 s, 50 requests failed`."""
         words = _cost_words(self.during, self.failed)
-        if self.after or self.failed_after:
+        if self.after:
             return f"{words}; after the heal {_cost_words(self.after, self.failed_after)}"
+        if self.failed_after:  # the first outage may have gone on
+            return f"{words}; after the heal, {counted(self.failed_after, 'request')} failed"
         return words
 
 
