@@ -88,6 +88,7 @@ class Rank(NamedTuple):
     units: int
     writes: bool
     has_name: bool
+    has_usual_port: bool
     has_tls: bool
     minus_port: int
 
@@ -142,6 +143,7 @@ def rank_of(candidate: Candidate, loaded: SiteMap | None, tier_of: Mapping[str, 
         units=len({(tier_of[end.host], end.unit) for end in ends if end.unit}),
         writes=not candidate.is_http,
         has_name=bool(candidate.name),
+        has_usual_port=entrance.port in USUAL_PORTS.values(),
         has_tls=probe.tls,
         minus_port=-entrance.port,
     )

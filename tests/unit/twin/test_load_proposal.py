@@ -79,6 +79,12 @@ def test_the_load_that_reaches_more_tiers_wins_and_then_the_one_at_the_floating_
     assert rank_of(application, reaching("web1"), TIER_OF) < shallow
 
 
+def test_the_usual_port_of_a_web_site_wins_against_a_console_with_tls():
+    console = Candidate(FLOATING._replace(port=2224), Probe(protocol="http", tls=True))
+    pages = Candidate(FLOATING, web())
+    assert rank_of(pages, reaching("lb1"), TIER_OF) > rank_of(console, reaching("lb1"), TIER_OF)
+
+
 @pytest.mark.parametrize("tls", [False, True])
 @pytest.mark.parametrize(
     "probe",
