@@ -101,7 +101,7 @@ def _requests_in(scene: Scene, outage: Outage, of_whole_load: bool = False) -> t
 def _after_the_heal(scene: Scene, outage: Outage, seen: str) -> Diagnosis:
     holdings = scene.results.holdings
     moves = [one for one in holdings if outage.from_s - EDGE_S <= one.from_s <= outage.to_s]
-    why = "The outage began when the fault had ended"
+    why = "The outage began only after the fault had ended"
     if moves:
         why += f", and {scene.names(moves[-1].node)} took {moves[-1].address} meanwhile"
     return Diagnosis(

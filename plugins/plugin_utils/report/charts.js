@@ -39,6 +39,7 @@
     }));
     const axis = new M[chart.scale + "Axis"]({ axis_label: chart.y_label });
     if (!lanes) axis.formatter = new M.NumeralTickFormatter({ format: chart.number_format });
+    if (chart.scale === "Log") axis.major_label_policy = new M.NoOverlap({ min_distance: 1 });
     const tools = ["xbox_zoom", "xpan", "xwheel_zoom", "reset", "save"].map(tool => M.Tool.from_string(tool));
     const hover = new M.HoverTool(chart.table
       ? { tooltips: chart.tips, mode: "vline", renderers: renderers.slice(0, 1) }
