@@ -71,7 +71,7 @@ def _of_cell(finding: CellFinding, campaign: Campaign, grid: GridResults) -> Cer
     cells = [cell for cell in grid.cells if cell.name in names]
     return Certificate(
         kind=finding.kind,
-        **finding.episode.outcome.describe(finding.kind)._asdict(),
+        **finding.description._asdict(),
         first_s=finding.first.at_s,
         seen=finding.seen,
         cause=tuple(sorted(cause_of(plan, space))) if finding.needs_faults else (),

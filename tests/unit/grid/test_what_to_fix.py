@@ -114,6 +114,14 @@ def test_no_remedy_is_tried_without_a_copy_or_after_an_interrupt():
     assert "--resume" in interrupted.text
 
 
+def test_an_outage_is_explained_by_the_run_that_has_measured_it():
+    def explained(_said, job):
+        return {"diagnoses": {"outage": Diagnosis(title="it ends" if job.heal_from_s else "it goes on")}}
+
+    grid = Simulation(space_of(only=["haproxy", "paused"]), lambda _said, _job: 35.0, explained)
+    assert [finding.diagnosis.title for finding in grid.summary.findings] == ["it ends"]
+
+
 def test_a_cell_that_broke_only_once_gets_no_trial():
     seen = []
 

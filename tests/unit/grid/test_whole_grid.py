@@ -82,6 +82,19 @@ def test_an_outage_that_begins_just_before_the_heal_is_measured_by_holding_the_f
     assert grid.summary.verdict == "fail"
 
 
+def test_two_holders_that_last_until_the_heal_are_confirmed_with_a_longer_fault():
+    def two_holders(said, job):
+        if "crashed" not in said:
+            return {}
+        is_first = job.about.trial.purpose == "cell"
+        length_s = job.about.plan.faults[0].for_ms / 1000 - (2.6 if is_first else 3.4)
+        verdict = {"failures": {"two holders": "Both."}} if length_s > 5 else {"void": "undecided"}
+        return {"two_holders_s": length_s, "stayed_down": True, **verdict}
+
+    grid = Simulation(space_of(only=["lb/keepalived", "crashed"]), changed=two_holders)
+    assert grid.cell("lb/keepalived", "crashed").state == CellState.BROKEN
+
+
 def test_a_unit_that_is_slow_to_stop_is_measured_by_holding_the_fault():
     def slow(said, job):
         return {"was_still_stopping": "stopped" in said and not job.heal_from_s}

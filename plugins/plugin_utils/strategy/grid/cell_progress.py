@@ -94,7 +94,7 @@ class CellProgress:
         """The episode that the grid links to: the worst one, and of equal ones the latest."""
         if not self.failed and (self.suspect or not self.judged):
             return self.suspect or next(iter(self.void), None)
-        return max(reversed(self.failed or self.judged), key=_severity)
+        return max(reversed(self.failed or self.judged), key=severity)
 
     def fill_in(self, result: CellResult) -> None:
         """Add the state and the words of the cell to its result."""
@@ -139,7 +139,7 @@ def counts_as_fresh(episode: Episode, profile: Profile) -> bool:
     return not (episode.follows and profile.finishes_grid and profile.resets_system)
 
 
-def _severity(episode: Episode) -> tuple[bool, float]:
+def severity(episode: Episode) -> tuple[bool, float]:
     """Rank a run after a reset above one in a chain, if both failed; and then the longer outage."""
     cost = episode.outcome.cost
     is_confirmed = bool(episode.outcome.failures) and not episode.follows

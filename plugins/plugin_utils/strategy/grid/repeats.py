@@ -70,6 +70,8 @@ def next_run(cell: GridCell, progress: CellProgress, space: Space) -> CellRun | 
 def _next_plan(cell: GridCell, usual: FaultPlan, progress: CellProgress, space: Space) -> FaultPlan | None:
     if held := _plan_to_hold(progress, usual, space):  # waiting explains far less of a long outage
         return held
+    if progress.is_open and space.profile.finishes_grid and _had_two_holders_until_heal(progress):
+        return plan_of(cell, space, max(_stretch(progress, usual), CLEAR_FACTOR))
     if progress.suspect and progress.state != CellState.BROKEN:
         return progress.suspect.plan
     if failure := progress.unconfirmed:
@@ -144,6 +146,12 @@ def _has_reached_heal(episode: Episode) -> bool:
         return True
     outage = episode.outcome.cost.during if episode.outcome.cost else None
     return bool(outage and outage.is_cut_short and episode.plan.faults[-1].id in outage.during)
+
+
+def _had_two_holders_until_heal(progress: CellProgress) -> bool:
+    """Return whether a cell's usual fault leaves two holders little time, as a failover comes first."""
+    outcomes = (episode.outcome for episode in (*progress.judged, *progress.void))
+    return any(outcome.two_holders_s and outcome.stayed_down for outcome in outcomes)
 
 
 def _may_hold(plan: FaultPlan, space: Space) -> bool:

@@ -12,9 +12,10 @@ from ...records.judgement import OUTAGE
 from ..chains import Chains
 from ..fault_plan import FaultPlan
 from ..findings.statistics import Tally
-from ..grid.cell_progress import counts_as_fresh
+from ..grid.cell_progress import counts_as_fresh, severity
 from ..grid.grid import CellKey, key_of
 from ..grid.grid_results import FAILURES_TO_BREAK
+from ..outcome import Description
 from ..space import Space
 from ..trial import Episode
 from .stage import Slot
@@ -35,6 +36,16 @@ class CellFinding(NamedTuple):
     needs_faults: bool
     chained: int = 1
     """The episodes since the last reset, up to the one that shows it."""
+    measured: Episode | None = None
+    """The episode with the longest outage, if the finding is an outage."""
+
+    @property
+    def description(self) -> Description:
+        """The failure in words. Only a long fault shows how an outage ends, so that one explains it."""
+        description = self.episode.outcome.describe(self.kind)
+        has_remedy = description.diagnosis and description.diagnosis.remedy
+        measured = self.measured.outcome.diagnoses.get(self.kind) if self.measured else None
+        return description._replace(diagnosis=measured) if measured and not has_remedy else description
 
     @property
     def is_confirmed(self) -> bool:
@@ -101,4 +112,7 @@ class CellFindings:
         # Its scenario is run again after a fix, so it should fail from a reset, and soon.
         episode = min(failed, key=lambda run: (bool(run.follows), run.plan.duration_ms))
         chained = 1 if counts_as_fresh(episode, self._space.profile) else self._chained[episode.number]
-        return CellFinding(kind, episode, failed[0], len(failed), fresh, needs_faults=True, chained=chained)
+        finding = CellFinding(
+            kind, episode, failed[0], len(failed), fresh, needs_faults=True, chained=chained
+        )
+        return finding._replace(measured=max(failed, key=severity)) if kind == OUTAGE else finding
