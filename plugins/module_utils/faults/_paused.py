@@ -37,10 +37,14 @@ def stopped_by(faults: Iterable[Mapping[str, Any]]) -> set[Key]:
 
 
 def let_go_on(undo: Mapping[str, Any], rest: Iterable[Mapping[str, Any]]) -> None:
-    """Resume the fault's processes, except those that were stopped before or by another fault."""
+    """Resume the fault's processes, except those that were stopped before or by another fault.
+
+    A kill stops its processes first, and leaves them so if its agent dies in between.
+    """
     spared = _before(undo) | stopped_by(rest)
+    is_pause = undo["action"] == "pause"  # a tracer may still hold back the SIGSTOP of a process that runs
     for process in targets_of(undo):
-        if process.key not in spared:  # even one that runs: a tracer may still hold back its SIGSTOP
+        if process.key not in spared and (is_pause or process.stopped):
             processes.send(process, signal.SIGCONT)
 
 

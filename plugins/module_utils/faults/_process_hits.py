@@ -63,7 +63,7 @@ class Hits:
         for _ in range(KILL_ROUNDS):
             if not doomed:
                 break
-            self.send(signal.SIGKILL, doomed)
+            self._kill_together(doomed)
             time.sleep(0.005)
             doomed = [
                 process
@@ -72,6 +72,17 @@ class Hits:
             ]
         self.rounds += 1
         self.last_round_s = time.monotonic()
+
+    def _kill_together(self, doomed: list[Process]) -> None:
+        """Kill processes so that none can react to the death of another, as keepalived's child would.
+
+        Children die first: the kernel resumes a stopped group of processes that loses its parent.
+        """
+        oldest_first = sorted(doomed, key=lambda process: (process.start, process.pid))
+        if len(oldest_first) > 1:
+            for process in oldest_first:
+                processes.send(process, signal.SIGSTOP)
+        self.send(signal.SIGKILL, oldest_first[::-1])
 
     def stop_all(self) -> None:
         """Stop every process that is running, and note those that something else has resumed."""

@@ -423,7 +423,7 @@ class ProcessFault(Fault):
             with held(marker):
                 marker.unlink(missing_ok=True)
             rest = ACTIVE.records(undo["name"])
-            if undo["action"] == "pause":
+            if undo["action"] in ("pause", "kill", "crash_loop"):
                 _paused.let_go_on(undo, rest)
             left_down = _process_units.start_again(undo, rest)
         _start_ban.lift(undo["name"])

@@ -10,6 +10,7 @@ import signal
 import subprocess
 import sys
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor, wait
 
 import pytest
@@ -372,3 +373,30 @@ def test_a_kill_hits_a_newcomer_only_in_the_session_of_a_victim(sleeper, has_own
         hits.kill_all()
         newcomer.kill()
     assert hits.count == killed
+
+
+def test_no_process_can_react_to_the_death_of_another_on_a_slow_machine(tmp_path, monkeypatch):
+    """Like keepalived's child, which gives its address up once the parent is gone."""
+    reaction = tmp_path / "reaction"
+    script = f"mkfifo life; sh -c 'exec < life; echo $$; cat; touch {reaction}' & exec sleep 60 > life"
+    send = processes.send
+
+    def send_slowly(*arguments):
+        time.sleep(0.1)
+        return send(*arguments)
+
+    with subprocess.Popen(["sh", "-c", script], cwd=tmp_path, stdout=subprocess.PIPE) as parent:
+        looks = iter([[processes.read_process(pid) for pid in (parent.pid, int(parent.stdout.readline()))]])
+        monkeypatch.setattr(processes, "send", send_slowly)
+        process.Hits(lambda: next(looks, [])).kill_all()
+        parent.stdout.read()
+    assert not reaction.exists()
+
+
+def test_the_heal_resumes_a_process_that_an_interrupted_kill_has_only_stopped(sleeper, tmp_path, monkeypatch):
+    kill = fault(tmp_path, monkeypatch, "f1", action="kill", pattern=SLEEPER)
+    undo = kill.undo()
+    sleeper.send_signal(signal.SIGSTOP)
+    assert wait_for_state(sleeper, "T")
+    kill.revert(undo)
+    assert wait_for_state(sleeper, "S")
