@@ -289,7 +289,9 @@ def traces_on_machine(testbed_id: str = "") -> dict[str, list[str]]:
         ["ps", "-eo", "args"], text=True, capture_output=True, check=True
     ).stdout.splitlines()
     rules = (
-        subprocess.run(["nft", "list", "ruleset"], text=True, capture_output=True, check=False).stdout
+        subprocess.run(
+            ["nft", "--stateless", "list", "ruleset"], text=True, capture_output=True, check=False
+        ).stdout
         if shutil.which("nft")
         else ""
     )

@@ -131,7 +131,8 @@ def _sent(counts: Sequence[Count], sockets: Sequence[Socket], owners: Owners) ->
         if count.caller == "0":  # units with a user of their own have counters of their own
             connected -= set(by_user.values())
         only_one = min(connected) if len({owner.unit for owner in connected}) == 1 else NO_OWNER
-        owner = by_user.get(int(count.caller), only_one)
+        sender = by_user.get(int(count.caller), only_one)
+        owner = min((program for program in connected if program.unit == sender.unit), default=sender)
         port = port_name(count.protocol, count.port)
         yield {**owner._asdict(), "address": count.address, "port": port, "count": count.packets}
 
