@@ -13,9 +13,10 @@ import sys
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.containers import copies
+from ansible_collections.foundation.testbed.plugins.module_utils.containers.deployed_disk import DeployedDisk
 from ansible_collections.foundation.testbed.plugins.module_utils.containers.node import Node
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
-from ansible_collections.foundation.testbed.plugins.module_utils.paths import CORE_CHECKSUM
+from ansible_collections.foundation.testbed.plugins.module_utils.paths import CHECKSUM, CORE_CHECKSUM
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.open_line import OPEN_UNITS
@@ -181,9 +182,8 @@ def test_a_search_in_two_labs_passes_a_correct_site_and_leaves_it_as_deployed(si
 
 def test_a_copy_works_although_an_earlier_release_has_deployed_its_disks(site):
     for name in LAB.node_names():
-        core = LAB.node(name).home / "deployed" / CORE_CHECKSUM.relative_to("/")
-        core.unlink()
-        core.write_text("earlier")
+        earlier = {str(path.relative_to("/")): "earlier" for path in (CHECKSUM, CORE_CHECKSUM)}
+        DeployedDisk(LAB.node(name)).replace_files(earlier)
     output = call(site, "grid", "--labs", "2", "--only", "web/app,crashed,paused", timeout_s=600)
     assert "Going on without lab" not in output
     assert not last_campaign(site).grid.untried
