@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import asyncio
+import math
 from typing import Any
 
 from .clients import Group, Outcome
@@ -12,11 +13,18 @@ from .engine import Engine
 from .schedule import NS, Op
 
 WORKERS = 8
+MAX_WORKERS = 64
+SLOW_READ_S = 0.1
 PAUSE_S = 0.1
 NOTHING: dict[str, Any] = {"keys": 0, "read": 0, "unread": []}
 
 Read = tuple[str, ...]
 """An entry of `Workload.final_reads`."""
+
+
+def workers_for(reads: int, timeout_s: float) -> int:
+    """Return how many reads are under way at once, so that even slow ones end within the timeout."""
+    return min(max(WORKERS, math.ceil(reads * SLOW_READ_S / max(timeout_s, 1.0))), MAX_WORKERS)
 
 
 def failover_spec(clients: list[dict[str, Any]], with_options: bool) -> dict[str, Any]:
@@ -47,10 +55,11 @@ class FinalRead:
         self._todo = reads[::-1]
         self._deadline_ns = engine.now_ns() + int(timeout_s * NS)
         self._unread: list[Read] = []
+        self._workers = workers_for(len(reads), timeout_s)
 
     async def run(self) -> list[Read]:
         """Return the reads that were not complete in time."""
-        await asyncio.gather(*(self._work() for _ in range(WORKERS)))
+        await asyncio.gather(*(self._work() for _ in range(self._workers)))
         return self._unread
 
     async def _work(self) -> None:

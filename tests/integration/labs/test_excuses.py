@@ -4,7 +4,10 @@
 
 from __future__ import annotations
 
+import contextlib
+import json
 import shutil
+from concurrent.futures import ThreadPoolExecutor, wait
 
 import pytest
 import yaml
@@ -13,7 +16,7 @@ from ansible_collections.foundation.testbed.tests.support.busy_loops import busy
 from judging import assert_judged, last_campaign, last_results
 from own_project import call, cluster
 from starving import starved_lab
-from support import HERE
+from support import HERE, wait_until
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
 OWN = {"testbed_id": "iexcuses", "subnet": "10.100.1.0/24"}
@@ -111,8 +114,18 @@ def test_beside_busy_loops_a_second_wait_explains_a_stall_and_a_permanent_hang_i
 
 @pytest.mark.alone
 def test_on_a_starved_lab_a_permanent_hang_stays_open_and_prevents_a_pass(project):
-    with starved_lab(OWN["testbed_id"]):
-        assert search(project, "large_reads_hang", 11, budget="240s").hangs
+    def has_begun():
+        with contextlib.suppress(FileNotFoundError):  # each episode replaces the last one's folder
+            states = (json.loads(path.read_text()) for path in project.glob("runs/*/running/1/*/run.json"))
+            return any(step["name"] == "run" for state in states for step in state["steps"])
+
+    budget_s = 180
+    with ThreadPoolExecutor() as pool:
+        searching = pool.submit(search, project, "large_reads_hang", 11, f"{budget_s}s")
+        wait_until(has_begun, "the first episode", budget_s)  # on a starved lab, a deployment takes minutes
+        with starved_lab(OWN["testbed_id"]):
+            wait([searching], timeout=budget_s)
+    assert searching.result().hangs
 
 
 @pytest.mark.alone
