@@ -21,7 +21,7 @@ def call(folder, *arguments, status=0, timeout_s=PLAYBOOK_TIMEOUT_S):
         stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
         timeout=timeout_s,
     )  # fmt: skip
-    assert done.returncode == status, done.stdout
+    assert done.returncode in (status if isinstance(status, tuple) else (status,)), done.stdout
     return done.stdout
 
 

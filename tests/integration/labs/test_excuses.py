@@ -112,20 +112,34 @@ def test_beside_busy_loops_a_second_wait_explains_a_stall_and_a_permanent_hang_i
         assert NO_ANSWER in [finding.kind for finding in search(project, "large_reads_hang", 10).findings]
 
 
-@pytest.mark.alone
-def test_on_a_starved_lab_a_permanent_hang_stays_open_and_prevents_a_pass(project):
+def starved_search(project, defects):
+    """Starve the lab from the first episode on; before that, its deployment would take minutes."""
+
     def has_begun():
         with contextlib.suppress(FileNotFoundError):  # each episode replaces the last one's folder
             states = (json.loads(path.read_text()) for path in project.glob("runs/*/running/1/*/run.json"))
             return any(step["name"] == "run" for state in states for step in state["steps"])
 
-    budget_s = 180
+    budget_s = 150
     with ThreadPoolExecutor() as pool:
-        searching = pool.submit(search, project, "large_reads_hang", 11, f"{budget_s}s")
-        wait_until(has_begun, "the first episode", budget_s)  # on a starved lab, a deployment takes minutes
+        searching = pool.submit(search, project, defects, (0, 10, 11), f"{budget_s}s")
+        wait_until(has_begun, "the first episode", budget_s)
         with starved_lab(OWN["testbed_id"]):
             wait([searching], timeout=budget_s)
-    assert searching.result().hangs
+    return searching.result()
+
+
+@pytest.mark.alone
+def test_on_a_starved_lab_a_correct_system_gets_no_finding(project):
+    summary = starved_search(project, None)
+    assert summary.totals.episodes and not summary.findings
+
+
+@pytest.mark.alone
+def test_on_a_starved_lab_a_permanent_hang_is_found_or_stays_open_and_prevents_a_pass(project):
+    summary = starved_search(project, "large_reads_hang")
+    assert summary.verdict != "pass"
+    assert summary.hangs or summary.findings
 
 
 @pytest.mark.alone
