@@ -1870,16 +1870,18 @@ releases:
   0.28.1:
     changes:
       bugfixes:
-        - A short ``hold`` of several units no longer leaves one down, and fails the run, because systemd had not begun to stop it.
-        - Two generators that write to one store no longer collide at the end of the load, which made the run ``unknown``.
         - A kill counts as proved although one of its processes waits for the disk
           before it dies.
+        - A short ``hold`` of several units no longer leaves one down, and fails the
+          run, because systemd had not begun to stop it.
         - A twin's reset no longer fails if a host that has booted is too busy to
           answer a second time.
         - The grid repeats a reboot for longer if the host was slow to shut down,
           as a container is that ignores SIGTERM. Such a cell stayed undecided.
         - The map names no active host from a unit's wakeups alone. The grid then
           crashes and pauses each host, instead of leaving the cells undecided.
+        - Two generators that write to one store no longer collide at the end of the
+          load, which made the run ``unknown``.
       minor_changes:
         - The workflows for GitHub and GitLab run ``make test`` for each change, and
           a seventh of the slow lab tests each night.
@@ -1889,4 +1891,31 @@ releases:
         stay undecided on a busy machine.
     fragments:
       - 0.28.1.yml
+    release_date: '2027-01-02'
+  0.28.2:
+    changes:
+      bugfixes:
+        - A ``kill`` stops all of its processes before it kills any. On a busy machine,
+          a child could notice its parent's death and shut down cleanly, so that a
+          crashed keepalived gave up its address.
+        - A grid explains an outage by the run that held the fault. It could say that
+          a site does not serve again, although it did so later.
+        - A grid repeats two holders of an address with a longer fault if they lasted
+          until the heal. Such a cell often broke only once.
+        - A run no longer says ``none`` of an outage that went on after the heal.
+        - Copies of a twin work after ``up --kept`` although an earlier release has
+          deployed the kept state.
+        - The map names the program that has a connection, instead of any program
+          of its unit.
+      minor_changes:
+        - Among equal web servers, the first ``testbed up`` proposes the one on port
+          80 or 443 as the load.
+        - The final read of many keys sends up to 64 requests at once, instead of
+          8.
+        - '``testbed grid --only`` takes the row of one program, such as ``db/patroni:
+          only postgres``.'
+      release_summary: A crash gives no process the time to shut down cleanly, and
+        findings explain the outage that was measured.
+    fragments:
+      - 0.28.2.yml
     release_date: '2027-01-02'
