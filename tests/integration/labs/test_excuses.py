@@ -140,6 +140,7 @@ def test_on_a_starved_lab_a_permanent_hang_is_found_or_stays_open_and_prevents_a
     summary = starved_search(project, "large_reads_hang")
     assert summary.verdict != "pass"
     assert summary.hangs or summary.findings
+    assert {finding.kind for finding in summary.findings} <= {NO_ANSWER, "no reads"}
 
 
 @pytest.mark.alone

@@ -149,7 +149,7 @@ def _has_reached_heal(episode: Episode) -> bool:
 
 
 def _had_two_holders_until_heal(progress: CellProgress) -> bool:
-    """Return whether a cell's usual fault leaves two holders little time, as a failover comes first."""
+    """Return whether two hosts held one address while a unit stayed down; a longer fault confirms that."""
     outcomes = (episode.outcome for episode in (*progress.judged, *progress.void))
     return any(outcome.two_holders_s and outcome.stayed_down for outcome in outcomes)
 
