@@ -16,7 +16,7 @@ from .arrivals import arrivals_of
 from .client_variables import without_values
 from .clients import Group, Numbers, Outcome, Slot
 from .leader import LeaderGroup
-from .pacing import make_alarm
+from .pacing import Slack, make_alarm
 from .recorder import Recorder, Tally
 from .schedule import NS, Op, Operations
 
@@ -82,6 +82,7 @@ class Engine:
         self._loop = asyncio.get_running_loop()
         self._arrivals, self._operations = arrivals_of(program), Operations(program)
         self._alarm_ns: Optional[int] = None
+        self._slack = Slack()
         self._flush_due = False
         self._is_loading = False
         self._idle = asyncio.Event()
@@ -145,7 +146,7 @@ class Engine:
         self._send()
         if arrivals.due_ns not in (None, self._alarm_ns):
             self._alarm_ns = arrivals.due_ns
-            self._alarm.set(self._start_mono_ns + arrivals.due_ns)
+            self._alarm.set(self._start_mono_ns + max(arrivals.due_ns, now_ns + self._slack.ns))
 
     def _send(self) -> None:
         ready, overdue_ns = [], self.now_ns() - self.timeout_ns
@@ -231,6 +232,7 @@ class Engine:
         if flight.phase == "main":
             self.tally.complete(kind, answered, outcome.node, (now_ns - flight.op.intended_ns) / NS)
             self._arrivals.ended(flight.op.user, now_ns)
+            self._slack.observe(now_ns - flight.sent_ns)
             if kind == "ok":
                 self._note_success(flight, outcome.node)
             elif not answered and flight.f not in self.workload.read_only:

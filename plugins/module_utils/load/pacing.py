@@ -19,6 +19,9 @@ NS = 1_000_000_000
 _CLOCK_MONOTONIC = 1
 _ABSOLUTE = 1
 _FLAGS = os.O_NONBLOCK | os.O_CLOEXEC
+_SLACK_SHARE = 0.1
+_MAX_SLACK_NS = 3_000_000
+_MEDIAN_STEP = 1.02
 
 
 class _Timespec(ctypes.Structure):
@@ -86,6 +89,29 @@ def make_alarm(loop: asyncio.AbstractEventLoop, callback: Callable[[], None]) ->
         return TimerfdAlarm(loop, callback)
     except (OSError, AttributeError):
         return LoopAlarm(loop, callback)
+
+
+class Slack:
+    """The shortest sleep of a generator: a tenth of the system's median response time, and at most 3 ms.
+
+    Waking up costs more than sending. So at a high rate, operations that are due close together are sent
+    together, which adds about 5 % to the median. The median is estimated: each response moves it by one step.
+    """
+
+    def __init__(self) -> None:
+        self._median_ns = 100_000.0
+
+    def observe(self, response_ns: int) -> None:
+        """Count the time from sending an operation to its answer."""
+        if response_ns < self._median_ns:
+            self._median_ns /= _MEDIAN_STEP
+        else:
+            self._median_ns *= _MEDIAN_STEP
+
+    @property
+    def ns(self) -> int:
+        """The slack in nanoseconds."""
+        return min(int(self._median_ns * _SLACK_SHARE), _MAX_SLACK_NS)
 
 
 def wall_to_mono_ns(wall_ns: int) -> int:

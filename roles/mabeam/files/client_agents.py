@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.foundation.testbed.roles.mabeam.files.client_economics import chosen, within
+from ansible_collections.foundation.testbed.roles.mabeam.files.client_economics import chosen, name_of, within
 from ansible_collections.foundation.testbed.roles.mabeam.workloads._rules import KEPT_S
-from ansible_collections.foundation.testbed.roles.service.files.client import Request, name_of
+from ansible_collections.foundation.testbed.roles.service.files.client import Request
 
 BASE = "/v1/coordination"
 READS = {"monitor": "groups", "detect": "agents", "shares": "allocations"}

@@ -7,12 +7,14 @@ Names in the service are the keys of the load, with a prefix that is unique to t
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Sequence
+from functools import cache
 from typing import Any
 
 from ansible_collections.foundation.testbed.roles.mabeam.workloads._rules import seller
 from ansible_collections.foundation.testbed.roles.mabeam.workloads.auctions import READ_ONLY as READS
-from ansible_collections.foundation.testbed.roles.service.files.client import Request, name_of
+from ansible_collections.foundation.testbed.roles.service.files.client import Request
 
 BASE = "/v1/economics"
 OPERATIONS = READS | {"open", "create", "bid", "bid_async", "close", "settle", "pay"}
@@ -32,7 +34,18 @@ TITLES = ("Server Resources", "Data Processing", "ML Training", "Storage")
 
 def within(key: str) -> str:
     """Return the name prefix of a run, given one of its keys."""
-    return name_of(key[: key.rfind("/") + 1])
+    return _prefix_of(key.rpartition("/")[0])
+
+
+@cache
+def _prefix_of(namespace: str) -> str:
+    """Return a digest, so that the length of a scenario's name does not change the size of the load."""
+    return hashlib.sha256(namespace.encode()).hexdigest()[:12] + ":"
+
+
+def name_of(key: str) -> str:
+    """Return the name that a key of the load has in the service."""
+    return within(key) + key.rpartition("/")[2]
 
 
 def chosen(texts: Sequence[str], key: str) -> str:

@@ -164,7 +164,7 @@ def test_a_queued_bid_is_recorded_once_although_the_store_fails_at_first():
         await auction(ask, starting_price=100)
         assert kind(await bid_async(ask, "b1", 99)) == "bid-too-low"
         assert kind(await bid_async(ask, "seller", 200)) == "own-auction"
-        etcd.fail(Indeterminate("timeout"), "/bids/")
+        etcd.fail(Indeterminate("timeout"), "/auctions/a/state")
         assert (await bid_async(ask, "b1", 150)).status == 202
 
         async def recorded():

@@ -14,6 +14,8 @@ from etcd_errors import CERTAIN, error_of_message
 
 LEASE_NOT_FOUND = "etcdserver: requested lease not found"
 COMPACTED = "etcdserver: mvcc: required revision has been compacted"
+compact_json = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
+"""Encodes without spaces, as every member keeps the values of its latest 5,000 transactions in memory."""
 
 
 class StoreError(Exception):
@@ -99,7 +101,7 @@ class Gateway:
         """Send one request; return the answer, or raise Refused or Indeterminate."""
         timeout, url = aiohttp.ClientTimeout(total=timeout_s), self._url + path
         try:
-            async with self.session.post(url, data=json.dumps(body), timeout=timeout) as response:
+            async with self.session.post(url, data=compact_json(body), timeout=timeout) as response:
                 status, text = response.status, await response.text()
         except (TimeoutError, aiohttp.ClientError, OSError) as error:
             raise failure(word_of(error), writes) from error

@@ -15,7 +15,7 @@ import time
 from typing import Any
 
 from testbed_service.batch import MAX_STEPS, Operation, put
-from testbed_service.etcd import Gateway, StoreError, after_prefix, decoded, encoded
+from testbed_service.etcd import Gateway, StoreError, after_prefix, compact_json, decoded, encoded
 
 PREFIX = "/foundation/events/"
 TELEMETRY = "/foundation/telemetry/"
@@ -44,7 +44,7 @@ class Ring:
             "topic": topic, "payload": payload, "source": self._source, "number": number,
             "published_s": time.time(),
         }  # fmt: skip
-        return put(key, json.dumps(value))
+        return put(key, compact_json(value))
 
     async def go_on(self, gateway: Gateway) -> None:
         """Continue after the last event of an earlier process, so that the oldest is overwritten first."""

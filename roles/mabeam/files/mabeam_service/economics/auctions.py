@@ -21,7 +21,7 @@ from mabeam_service.economics.lines import Lines, Waiting
 from mabeam_service.economics.refusals import not_found, refusal
 from testbed_service.assembly import Base
 from testbed_service.batch import absent, get, put, unchanged, when
-from testbed_service.etcd import Refused, StoreError, after_prefix, encoded
+from testbed_service.etcd import Refused, StoreError, after_prefix, compact_json, encoded
 from testbed_service.feed import Held, held_of
 from testbed_service.problems import Problem
 from testbed_service.store import Outdated
@@ -56,7 +56,7 @@ class Auctions:
         operation = when(
             [absent(auction_key(name))],
             [
-                put(auction_key(name), json.dumps(auction)),
+                put(auction_key(name), compact_json(auction)),
                 self._publisher.event("economics.auction.created", about),
                 self._publisher.telemetry(
                     name, "auction.created", {"starting_price": auction["starting_price"]}
@@ -82,7 +82,8 @@ class Auctions:
         auction = next((each for each in documents if "status" in each), None)
         if auction is None:
             raise not_found("auction", name)
-        placed = sorted((each for each in documents if "bid" in each), key=lambda bid: -bid["bid"])
+        bids = {bid["bid"]: bid for bid in (*documents, auction["highest"] or {}) if "bid" in bid}
+        placed = [bids[number] for number in sorted(bids, reverse=True)]
         revision = int(answer["header"]["revision"])
         return Answer(200, {**auction, "highest_bids": placed[:MOST_BIDS], "revision": revision})
 
@@ -148,13 +149,15 @@ class Auctions:
             result = rules.after(auction, one.act, now_s)
             results.append(result)
             if isinstance(result, rules.Taken) and result.auction is not auction:
+                if isinstance(one.act, rules.Bid) and (outbid := auction["highest"]):
+                    requests.append(put(bid_key(name, outbid["bid"]), compact_json(outbid)))
                 auction = result.auction
                 requests += self._events(name, one.act, auction)
         if auction is before:
             _answer(line, results, held.revision)
             return held
         key = auction_key(name)
-        change = [put(key, json.dumps(auction)), *requests]
+        change = [put(key, compact_json(auction)), *requests]
         try:
             step = await self._store.do(
                 when([unchanged(key, held.revision)], change, [get(key).step]),
@@ -176,14 +179,11 @@ class Auctions:
         return held_of(step.kvs[0])
 
     def _events(self, name: str, act: rules.Act, auction: Json) -> list[Json]:
-        """Return the requests that are written together with the auction."""
+        """Return the events that are written together with the auction."""
         if isinstance(act, rules.Bid):
             placed = auction["highest"]
             measured = {"amount": placed["amount"], "number": placed["bid"]}
-            return [
-                put(bid_key(name, placed["bid"]), json.dumps(placed)),
-                self._publisher.telemetry(name, "bid.placed", measured, {"bidder": placed["bidder"]}),
-            ]
+            return [self._publisher.telemetry(name, "bid.placed", measured, {"bidder": placed["bidder"]})]
         winner = auction["winner"]
         closed = {"auction_id": name, "bids": auction["bids"], "winner": winner}
         amount = winner["amount"] if winner else 0

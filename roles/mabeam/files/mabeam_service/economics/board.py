@@ -9,8 +9,9 @@ from __future__ import annotations
 
 import json
 import math
+import sys
 from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import Any, NamedTuple
 
 from mabeam_service.economics.auction_rules import OPEN, SETTLED, minimum
 from mabeam_service.economics.keys import PAYMENTS, auction_key, auction_of
@@ -21,21 +22,31 @@ KEPT = 10_000
 Json = dict[str, Any]
 
 
-def listed(auction: Json) -> Json:
-    """Return an open auction as market data shows it."""
+class Listing(NamedTuple):
+    """An open auction as market data shows it. A tuple takes a quarter of a dictionary's memory."""
+
+    title: str
+    seller: str
+    bids: int
+    ends_at_s: float | None
+    price: int | None
+    minimum_bid: int
+
+
+def listed(auction: Json) -> Listing:
+    """Return the listing of an open auction."""
     highest = auction["highest"]
-    return {
-        **{name: auction[name] for name in ("title", "seller", "bids", "ends_at_s")},
-        "price": None if highest is None else highest["amount"],
-        "minimum_bid": minimum(auction),
-    }
+    price = None if highest is None else highest["amount"]
+    title = sys.intern(auction["title"])
+    seller = sys.intern(auction["seller"])
+    return Listing(title, seller, auction["bids"], auction["ends_at_s"], price, minimum(auction))
 
 
 class Board:
     """The market data of open auctions, the latest last, and settled ones in the order of settlement."""
 
     def __init__(self) -> None:
-        self.open: dict[str, Json] = {}
+        self.open: dict[str, Listing] = {}
         self.completed: list[Json] = []
         self.payments = 0
         self.revision = -1
@@ -86,6 +97,6 @@ class Board:
         """Return the open auctions whose time is up."""
         if now_s < self._first_end_s:
             return []
-        ends_s = {name: each["ends_at_s"] for name, each in self.open.items() if each["ends_at_s"]}
+        ends_s = {name: listing.ends_at_s for name, listing in self.open.items() if listing.ends_at_s}
         self._first_end_s = min(ends_s.values(), default=math.inf)
         return [name for name, end_s in ends_s.items() if end_s <= now_s]

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Names of the etcd keys of Economics.
 
-All keys of an auction have the same prefix, so one range request returns a snapshot of it. Bids sort before
-the auction's own key, and the latest bid is next to it.
+All keys of an auction have the same prefix, so one range request returns a snapshot of it. The auction's own
+key holds the highest bid. A bid gets a key once it is outbid; these keys sort before, the latest last.
 """
 
 from __future__ import annotations

@@ -66,7 +66,7 @@ class Market:
         return Answer(
             200,
             {
-                "active_auctions": dict(latest),
+                "active_auctions": {name: listing._asdict() for name, listing in latest},
                 "open": len(board.open),
                 "completed": len(board.completed),
                 "payments": board.payments,
@@ -77,10 +77,10 @@ class Market:
     async def read_one(self, arguments: Arguments) -> Answer:
         """Return the market data of one open auction."""
         name = arguments.parameters["auction"]
-        auction = self.board.open.get(name)
-        if auction is None:
+        listing = self.board.open.get(name)
+        if listing is None:
             raise not_found("open auction", name)
-        return Answer(200, {**auction, "revision": self.board.revision})
+        return Answer(200, {**listing._asdict(), "revision": self.board.revision})
 
     async def report(self, arguments: Arguments) -> Answer:
         """Return the auctions completed in a period; the report is at most a second old."""
