@@ -23,7 +23,7 @@ stages:
     time_limit: 900s
     required: [main, release]
     cluster: inventories/ci
-    # high_frequency_trading needs more than a CI runner's two cores
+    # high_frequency_trading needs two idle cores, which a CI runner may not have
     scenarios: [normal_business_operations, steady_state_coordination, agent_coordination_burst, trading_throughput]
     variables: {time_scale: 0.3}
 
