@@ -39,12 +39,12 @@ class Outcome:
         return sum(int(count) for count in re.findall(r"changed=(\d+)", self.output))
 
 
-def wait_until(condition: Callable[[], Any], what: str, timeout_s: float = 60) -> Any:
+def wait_until(condition: Callable[[], Any], what: str, timeout_s: float = 60, every_s: float = 0.3) -> Any:
     """Wait for a condition, so that tests do not depend on the machine's speed; fail if it takes too long."""
     deadline = time.monotonic() + timeout_s
     while not (result := condition()):
         assert time.monotonic() < deadline, f"{what}: not within {timeout_s:g} s"
-        time.sleep(0.3)
+        time.sleep(every_s)
     return result
 
 

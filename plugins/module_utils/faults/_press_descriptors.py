@@ -162,8 +162,11 @@ class DescriptorPress(Press):
         own, percent = self._own(), self._percent()
         # The limit is set to what is open, so the share proves little; an unaccepted connection does.
         felt = not (self.target >= 100 and self.listens) or self.accepting["not_accepted"] > 0
+        # A service that cannot open a file may exit. The fault has then done its work.
+        has_exited = bool(self.limits) and not any(living(one["pid"], one["start"]) for one in self.limits)
         return {
-            "present": bool(own),
+            "present": bool(own) or has_exited,
+            "exited": has_exited,
             "effective": felt and max(self.most, percent) >= self.target - TOLERANCE,
             "measured": "connections not accepted"
             if self.target >= 100 and self.listens

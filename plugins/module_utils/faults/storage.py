@@ -155,7 +155,7 @@ class Storage(Fault):
         ),
         Row(
             "storage: bits of a file are flipped",
-            "action: bit_flip, file: /var/lib/etcd/testbed/member/snap/db, bits: 8, nodes: [n1]",
+            "action: bit_flip, file: /var/lib/etcd/testbed/member/snap/db, bits: 32, nodes: [n1]",
             "bytes overwritten in place, after a durable backup",
             "the same",
         ),

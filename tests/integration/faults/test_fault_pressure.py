@@ -124,6 +124,15 @@ def test_a_unit_without_descriptors(node):
     assert main_pid(node, SERVER) == pid
 
 
+@pytest.mark.slow
+def test_a_unit_that_exits_without_descriptors_does_not_take_the_proof_away(node):
+    staged = stage(node, NODE, [pressure(1, 9, "descriptors", unit=SERVER, target=100)])
+    staged.wait_for(5)
+    node.on(NODE, f"systemctl restart {SERVER}")
+    record = record_of(staged.finish(), 1)
+    assert (record["present"], record["effective"], record["exited"]) == (True, True, True)
+
+
 def test_the_kernel_kills_a_unit_for_want_of_memory(node):
     pid = main_pid(node)
     record = record_of(stage(node, NODE, [pressure(1, 6, "oom", unit=UNIT)]).finish(), 1)

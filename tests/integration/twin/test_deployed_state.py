@@ -162,7 +162,7 @@ def test_a_restore_that_was_killed_is_finished_by(site, repair):
         [sys.executable, "-m", command.__name__, "reset"],
         cwd=site, env={**os.environ, "PYTHONPATH": str(ROOT / ".collections")}, stdin=subprocess.DEVNULL,
     )  # fmt: skip
-    wait_until((LAB.node("web2").home / "restoring").exists, "the restore", 120)
+    wait_until((LAB.node("web2").home / "restoring").exists, "the restore", 120, every_s=0.002)
     kill_tree(resetting)
     call(site, repair)
     assert state(site) == before
