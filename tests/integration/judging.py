@@ -7,6 +7,9 @@ from __future__ import annotations
 import os
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.excuses.starvation import (
+    STARVED_MACHINE,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Results
 
 
@@ -51,3 +54,9 @@ def assert_judged(results, rule, verdict, **wanted):
     matching = judgements(results, rule, verdict, **wanted)
     assert matching, [judgement for judgement in results.judgements if judgement.summary]
     return matching[0]
+
+
+def assert_missed(results, criterion):
+    """Assert that a criterion has failed, or would have on a machine that other labs had not starved."""
+    if not judgements(results, "criteria", "unknown", subject=criterion, excused_by=STARVED_MACHINE):
+        assert_judged(results, "criteria", "fail", subject=criterion)

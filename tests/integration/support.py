@@ -312,7 +312,7 @@ def traces_on_machine(testbed_id: str = "") -> dict[str, list[str]]:
             for path in Path("/run/systemd/nspawn").rglob("*")
             if "tb-" in path.name or path.parent.name == "locks"
         ),
-        "files": sorted(str(path) for path in (STATE_DIR / "labs").glob("*/*")),
+        "files": sorted(str(path) for path in (STATE_DIR / "labs").glob(f"{testbed_id}*/*")),
         "secrets": sorted(str(path) for path in Path("/run/foundation-testbed-twins").glob("*")),
         "locks": sorted(path.name for path in STATE_DIR.glob("*.lock")),
     }

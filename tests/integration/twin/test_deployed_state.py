@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 import signal
 import subprocess
 import sys
@@ -206,16 +207,19 @@ def test_a_kept_state_is_for_root_alone_comes_back_without_the_playbooks_and_goe
     call(site, "up")
 
 
-def test_a_search_finds_a_server_that_is_not_enabled_and_regress_shows_it_again(site):
+def test_a_search_finds_a_server_that_is_not_enabled_and_its_plan_fails_again(site):
     output = call(site, "search", "boots", "--labs", "1", "--budget", "300s", "--fail-fast", status=10)
-    assert "app.service" in output
     assert "playbooks ran again" not in output
-    call(site, "regress", status=10)
+    assert [finding.kind for finding in last_campaign(site).findings] == ["server down"]
+    (plan,) = site.glob("runs/*-search-boots/records/server-down-*/scenario.yml")
+    call(site, "run", str(plan), status=10)
 
 
 def test_an_interrupted_grid_resumes_and_measures_a_unit_that_is_slow_to_stop(site):
     set_variables(site, stop_s=20)
     call(site, "up")
+    for earlier in site.glob("runs/*-grid-*"):
+        shutil.rmtree(earlier)
     first = subprocess.Popen(
         [sys.executable, "-m", command.__name__, "grid", "--only", "web/worker@main,stopped", "--labs", "1"],
         cwd=site, env={**os.environ, "PYTHONPATH": str(ROOT / ".collections")}, stdin=subprocess.DEVNULL,

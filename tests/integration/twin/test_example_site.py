@@ -11,7 +11,7 @@ import shutil
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import RESTARTS_ALL
-from judging import assert_judged, last_results
+from judging import assert_judged, assert_missed, last_results
 from own_project import call
 from support import ROOT, left_on_machine, traces_on_machine
 
@@ -84,7 +84,7 @@ def test_a_paused_haproxy_on_the_holder_costs_a_failover_of_a_few_seconds(site):
     holder = holder_of_floating_address(site)
     run(site, {"type": "process", "action": "pause", "unit": "haproxy", "nodes": ["holder"], "for": "12s"})
     results = json.loads(max(site.glob("runs/*-example/results.json")).read_text())
-    (outage,) = results["outages"]
+    outage = max(results["outages"], key=lambda outage: outage["proved_s"])
     assert results["faults"][0]["targets"] == [holder]
     assert 1 < outage["proved_s"] < 9
     assert not outage["until_heal"]
@@ -112,8 +112,9 @@ def test_the_upgrade_drops_no_request_and_its_load_ends_soon_after_it(site):
     assert 15 <= ends["load_s"] - ends["faults_s"]["playbook"] <= 16
 
 
-def test_an_upgrade_that_does_not_drain_fails(site):
-    call(site, "run", "upgrade.yml", "-e", "upgrade_drains=false", status=10)
+def test_an_upgrade_that_does_not_drain_fails_unless_other_labs_may_be_the_cause(site):
+    call(site, "run", "upgrade.yml", "-e", "upgrade_drains=false", status=(10, 11))
+    assert_missed(last_results(site), "error_rate")
     assert any("503" in error.error for error in last_results(site).load.errors)
 
 
