@@ -170,7 +170,14 @@ def wait(spec: Spec) -> None:
     while health.trouble(spec, health.STARTED_S) and time.monotonic() < deadline and not _has_ended():
         time.sleep(health.POLL_S)
     if trouble := health.trouble(spec, health.STARTED_S):
-        raise RuntimeError(f"{spec['node']}: {trouble}. {last_output(spec)}")
+        raise RuntimeError(f"{spec['node']}: {trouble}. {last_output(spec) or _unit_words()}")
+
+
+def _unit_words() -> str:
+    """Return a sentence on the container's unit, for a container that has printed nothing."""
+    (state,) = service_units.show([UNIT])
+    names = ", ".join(process.name for process in processes.of_units([UNIT])) or "none"
+    return f"It has printed nothing. {UNIT} is {state.active} ({state.sub}); its processes: {names}."
 
 
 def _has_ended() -> bool:

@@ -37,11 +37,10 @@ FILES = {
 }
 SECRET = "s3cret-of-the-vault"
 MANY_FILES = 600_000
-HUGE_PAGES = "/sys/kernel/mm/transparent_hugepage/enabled"
 UNITS = {
     "typo": f"Type=oneshot\nExecStart=/bin/sh -c 'echo wrong password {SECRET}; exit 1'",
     "looping": "Restart=always\nRestartSec=1\nExecStart=/bin/sh -c 'echo no database; exit 1'",
-    "hugepages": f"Type=oneshot\nExecStart=/bin/sh -c 'echo never > {HUGE_PAGES}'",
+    "tuning": "Type=oneshot\nExecStart=/bin/sh -c 'echo 1 > /sys/kernel/tuning'",
     "greedy": f"Type=oneshot\nExecStart=/bin/bash -c 'ulimit -n {MANY_FILES}'",
     "modest": "Type=oneshot\nLimitNOFILE=64\nExecStart=/usr/bin/python3 -c '"
     '[open("/dev/null") for _ in range(99)]\'',
@@ -112,7 +111,7 @@ def test_a_units_log_reaches_no_file_but_the_labs_private_one(project, failed_up
 def test_only_the_unit_that_writes_to_sys_gets_the_hint_at_virtual_machines(failed_up):
     output, _log = failed_up
     [hint] = [line for line in output.splitlines() if kernel_limits.KERNEL_FILES in line]
-    assert lines_about("hugepages", output) == [hint]
+    assert lines_about("tuning", output) == [hint]
 
 
 def test_a_unit_gets_many_open_files_or_else_this_machines_limit_is_named(failed_up):
