@@ -91,7 +91,7 @@ EXAMPLES = r"""
     for: 30s
     action: bit_flip
     file: /var/lib/etcd/testbed/member/snap/db
-    bits: 8
+    bits: 32
 
 # ansible n1 -i INVENTORY -m foundation.testbed.storage -a 'for=30s action=read_only path=/var/lib/etcd'
 # ansible n1 -i INVENTORY -m foundation.testbed.storage -a 'state=absent'
