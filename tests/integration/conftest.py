@@ -2,12 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 from __future__ import annotations
 
+import contextlib
 import os
 from pathlib import Path
 
 import pytest
 from ansible_collections.foundation.testbed.tests.support.resuming import Resuming
 from ansible_collections.foundation.testbed.tests.support.rotation import Part
+from own_project import call
 from support import HERE, NODES, Lab, deployed, own_inventory, running_labs
 from xdist.scheduler import LoadScopeScheduling
 
@@ -53,7 +55,12 @@ def pytest_sessionfinish(session, exitstatus):
     made = session.config._tmp_path_factory.getbasetemp()
     for cluster in (*HERE.glob("inventory*/cluster.yml"), *made.rglob("cluster.yml")):
         lab = Lab(cluster.parent, made)
-        if lab.testbed_id in running_labs() - session.config.labs_before:
+        if lab.testbed_id not in running_labs() - session.config.labs_before:
+            continue
+        if cluster.parents[1].name == "inventories":  # only its own project knows its systems
+            with contextlib.suppress(AssertionError):  # the suite reports what is left
+                call(cluster.parents[2], "down", "-i", cluster.parent.name)
+        else:
             lab.playbook("destroy")
 
 
