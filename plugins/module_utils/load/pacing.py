@@ -95,7 +95,7 @@ class Slack:
     """The shortest sleep of a generator: a tenth of the system's median response time, and at most 3 ms.
 
     Waking up costs more than sending. So at a high rate, operations that are due close together are sent
-    together, which adds about 5 % to the median. The median is estimated: each response moves it by one step.
+    together, and their wait counts as latency. The median is estimated: each response moves it by one step.
     """
 
     def __init__(self) -> None:

@@ -23,7 +23,7 @@ Json = dict[str, Any]
 
 
 class Listing(NamedTuple):
-    """An open auction as market data shows it. A tuple takes a quarter of a dictionary's memory."""
+    """An open auction as market data shows it. A tuple takes less memory than a dictionary."""
 
     title: str
     seller: str
