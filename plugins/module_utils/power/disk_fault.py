@@ -26,6 +26,8 @@ TRAIN_EVERY_S = 2.0
 TRAIN_ENDS_S = 10.0
 # Shares of a train's minimum wait: from FELT on, the limit is effective; up to NOT_FELT, it is not.
 FELT, NOT_FELT = 0.8, 0.5
+# A disk is too slow for the fault if so many trains in a row are.
+TRAINS_BEFORE = 4
 BLOCK = 4096
 
 
@@ -95,16 +97,24 @@ class DiskFault(ProviderFault[ContainerSwitch]):
             return {"boot_id": switch.boot_id()}
         iops = int(self.fault["iops"])
         _limit_of(switch)
-        self._train(switch, iops)  # the first train allocates the file
-        before_s = self._train(switch, iops)
+        before_s = self._train_without_limit(switch, iops)
         if before_s > NOT_FELT * waits_s(iops) and slowest(self._others()) is None:
             self._train_file(switch).unlink(missing_ok=True)
             rate = round(train_length(iops) / before_s)
             raise LabError(
-                f"iops: given {iops}; allowed: less than half of the {rate} synced writes per second that "
-                f"the disk of {switch.name} now reaches"
+                f"iops: given {iops}; allowed: less than a quarter of the {rate} synced writes per second "
+                f"that the disk of {switch.name} now reaches"
             )
         return {"iops": iops, "before_ms": round(before_s * 1e3, 3)}
+
+    def _train_without_limit(self, switch: ContainerSwitch, iops: int) -> float:
+        """Return the seconds of a train before the fault. A busy machine may delay a single train."""
+        self._train(switch, iops)  # the first train allocates the file
+        took_s = [self._train(switch, iops)]
+        is_limited = slowest(self._others()) is not None
+        while min(took_s) > NOT_FELT * waits_s(iops) and len(took_s) < TRAINS_BEFORE and not is_limited:
+            took_s.append(self._train(switch, iops))
+        return min(took_s)
 
     def _others(self) -> list[Record]:
         """Return the journal entries of this node's other faults."""

@@ -197,9 +197,15 @@ def test_a_refused_fault_leaves_no_file_on_the_disk(slow, monkeypatch, now_s):
         now_s[0] += 0.25
 
     monkeypatch.setattr(disk_fault, "run", write)
-    with pytest.raises(LabError, match="iops: given 5; allowed: less than half of the"):
+    with pytest.raises(LabError, match="iops: given 5; allowed: less than a quarter of the 12 "):
         slow.fault._prepare(slow.switch)
     assert list(slow.switch.node.paths.disk.iterdir()) == []
+
+
+def test_one_delayed_train_does_not_make_a_disk_too_slow_for_the_fault(slow, monkeypatch):
+    took_s = iter([0.3, 0.25, 0.002])
+    monkeypatch.setattr(slow.fault, "_train", lambda *_: next(took_s))
+    assert slow.fault._prepare(slow.switch) == {"iops": 5, "before_ms": 2}
 
 
 def test_a_train_of_a_node_that_is_gone_has_ended():
