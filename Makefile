@@ -108,8 +108,9 @@ browser: setup-dev ## Test the reports in headless Chromium
 nodes: setup-dev ## Tests on real nodes, in several labs at once; needs root
 	$(PYTEST) -m "not slow" --numprocesses 3 $(LABS)
 
+# A test that shares the CPUs with other labs may take twice as long.
 slow: setup-dev ## The slow tests on real nodes, in several labs at once
-	$(PYTEST) -m "slow and not alone" --part $(PART) $(WORKERS) --maxprocesses 6 $(LABS)
+	$(PYTEST) -m "slow and not alone" --part $(PART) $(WORKERS) --maxprocesses 6 $(LABS) --timeout=1800
 
 labs: setup-dev ## The slow tests that need the whole machine
 	$(PYTEST) -m alone --part $(PART) $(LABS)
