@@ -165,7 +165,7 @@ def test_damage_excuses_its_own_node_but_not_the_intact_majority(project):
     damage = {"type": "storage", "action": "bit_flip", "file": "/var/lib/tally/seal", "nodes": ["n3"],
               "at": "4s", "for": "1s"}  # fmt: skip
     excused = run(project, "needs_seal", [CUT, damage], 0)
-    assert_judged(excused, "comeback", "pass", nodes=["n3"], excused_by="damaged data")
+    assert_judged(excused, "recovery", "pass", nodes=["n3"], excused_by="damaged data")
     assert_judged(
         run(project, "needs_seal,read_only", [CUT, damage], 10), "recovery", "fail", kind="no writes"
     )

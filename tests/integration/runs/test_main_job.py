@@ -10,7 +10,7 @@ import xml.etree.ElementTree as ET
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Results
 from judging import assert_judged
-from support import HERE, STATE_DIR, record
+from support import HERE, NODES, STATE_DIR, record
 
 pytestmark = pytest.mark.lab
 
@@ -37,6 +37,8 @@ RECORDS = {
 
 @pytest.mark.slow
 def test_a_second_provision_and_deploy_change_nothing(lab):
+    for node in (*NODES, "observer1"):  # the tests of faults leave an agent without clients
+        lab.tasks(node, [("install_agent", {})])
     for playbook in ("provision", "deploy"):
         outcome = lab.playbook(playbook)
         assert (outcome.status, outcome.changed()) == (0, 0), outcome.output[-3000:]
