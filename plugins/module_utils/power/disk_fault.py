@@ -97,7 +97,7 @@ class DiskFault(ProviderFault[ContainerSwitch]):
             return {"boot_id": switch.boot_id()}
         iops = int(self.fault["iops"])
         _limit_of(switch)
-        before_s = self._train_without_limit(switch, iops)
+        before_s = self._fastest_train(switch, iops)
         if before_s > NOT_FELT * waits_s(iops) and slowest(self._others()) is None:
             self._train_file(switch).unlink(missing_ok=True)
             rate = round(train_length(iops) / before_s)
@@ -107,8 +107,8 @@ class DiskFault(ProviderFault[ContainerSwitch]):
             )
         return {"iops": iops, "before_ms": round(before_s * 1e3, 3)}
 
-    def _train_without_limit(self, switch: ContainerSwitch, iops: int) -> float:
-        """Return the seconds of a train before the fault. A busy machine may delay a single train."""
+    def _fastest_train(self, switch: ContainerSwitch, iops: int) -> float:
+        """Return the seconds of the fastest train before the fault, as a busy machine may delay some."""
         self._train(switch, iops)  # the first train allocates the file
         took_s = [self._train(switch, iops)]
         is_limited = slowest(self._others()) is not None

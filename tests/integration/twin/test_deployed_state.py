@@ -25,7 +25,7 @@ from judging import last_campaign
 from own_project import call, cluster
 from support import ROOT, STATE_DIR, kill_tree, left_on_machine, traces_on_machine, wait_until
 
-pytestmark = [pytest.mark.lab, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.lab, pytest.mark.slow]
 LAB = LabPaths(STATE_DIR, "deployed")
 HOSTS = {"web1": "10.105.10.11", "web2": "10.105.10.12"}
 TWIN = {

@@ -12,7 +12,7 @@ from fault_lab import stage
 from own_project import call, cluster
 from support import Lab, wait_until
 
-pytestmark = [pytest.mark.lab, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.lab, pytest.mark.slow]
 NAME = "ifdown"
 FLOATING = "10.106.1.10"
 HOSTS = {

@@ -202,7 +202,7 @@ def test_a_refused_fault_leaves_no_file_on_the_disk(slow, monkeypatch, now_s):
     assert list(slow.switch.node.paths.disk.iterdir()) == []
 
 
-def test_one_delayed_train_does_not_make_a_disk_too_slow_for_the_fault(slow, monkeypatch):
+def test_delayed_trains_do_not_make_a_disk_too_slow_for_the_fault(slow, monkeypatch):
     took_s = iter([0.3, 0.25, 0.002])
     monkeypatch.setattr(slow.fault, "_train", lambda *_: next(took_s))
     assert slow.fault._prepare(slow.switch) == {"iops": 5, "before_ms": 2}
