@@ -1,4 +1,5 @@
 ---
-release_summary: A correction to slow disks.
+release_summary: A finding no longer keeps a search from the faults that it has not tried.
 bugfixes:
   - A slow ``disk`` is no longer refused because a busy machine has delayed one series of test writes. The message names the true limit.
+  - After its first finding, a search left the remaining variants to chance, so one bug could hide another. It now tries each of them, as a search without a finding does.

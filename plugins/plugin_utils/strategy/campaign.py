@@ -76,9 +76,7 @@ class Campaign:
         self._work_on_findings = WorkOnFindings(
             self.space, self._budget, self._chains, self.failures, certified, self.accepting.covers
         )
-        self._random_search = RandomSearch(
-            self.space, shard, self.totals, self.failures.keys(), self._has_known_cause
-        )
+        self._random_search = RandomSearch(self.space, shard, self.totals, self._has_known_cause)
         stages = self._stages_by_name()
         self._stages = [stages[name] for name in space.profile.stages]
 

@@ -103,6 +103,14 @@ def test_a_known_cause_is_drawn_less_often_but_still_is(with_an_easy_bug):
     assert 0 < sum(cuts_power(episode.plan) for episode in drawn) < by_chance / 2
 
 
+def test_the_variants_that_chance_has_left_out_are_tried_after_a_finding_too():
+    space = space_of(cluster=SWEPT | {"allow_outages": True}, seed=2, search={"crash_points": False})
+    campaign = Campaign(space)
+    simulate(campaign, system_with(lost=cuts_power), 50, labs=1)
+    assert campaign.findings
+    assert [name for name in space.variants if not campaign.totals.proved[name]] == []
+
+
 def test_fail_fast_stops_once_a_finding_is_confirmed(tmp_path):
     def carry_out(work, _interrupted):
         while work.left_s() > 0:

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 
 from ...records.judgement import Excuse, Symptom
 from ..evidence import RunEvidence
+from .faults import excuse_name
 
 EARLY_S = 1.0
 """Seconds by which the time of a check's error may precede the fault that caused it."""
@@ -24,7 +25,7 @@ def excuses(evidence: RunEvidence) -> Iterator[Excuse]:
         planned = plan.fault(fault.id)
         from_s, to_s = fault.window(planned)
         yield Excuse(
-            name=f"a {planned.type} fault", sentence=f"That is excused by fault {fault.id}.",
+            name=excuse_name(planned), sentence=f"That is excused by fault {fault.id}.",
             covers=[Symptom.CHECK_ERROR], nodes=plan.hosts, from_s=min(from_s, planned.start_s) - EARLY_S,
             to_s=max(to_s, planned.end_s) + plan.recovery_wait_s,
         )  # fmt: skip

@@ -19,6 +19,12 @@ OTHER_CLOCK_S = 0.25
 """The same if the provider applies it, by another clock than the node's."""
 
 
+def excuse_name(fault: PlannedFault) -> str:
+    """Return the name of a fault's excuses, such as `a power fault`."""
+    article = "an" if fault.type.startswith(tuple("aeiou")) else "a"
+    return f"{article} {fault.type} fault"
+
+
 def excuses(evidence: RunEvidence) -> Iterator[Excuse]:
     """Yield what each fault explains on each node that took part in it.
 
@@ -33,7 +39,7 @@ def excuses(evidence: RunEvidence) -> Iterator[Excuse]:
                 continue
             from_s, to_s = _period(fault, entries)
             excuse = Excuse(
-                name=f"a {fault.type} fault", sentence=f"That is excused, as fault {fault.id} hit {node}.",
+                name=excuse_name(fault), sentence=f"That is excused, as fault {fault.id} hit {node}.",
                 covers=[Symptom.LOG_LINE], nodes=[node], from_s=from_s, to_s=to_s,
             )  # fmt: skip
             if fault.kind.excuses_log_errors(fault.params):

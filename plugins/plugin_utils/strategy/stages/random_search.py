@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import random
 from collections import Counter
-from collections.abc import Callable, Collection
+from collections.abc import Callable
 
 from ..coverage import FREE_EPISODES, MOST_ATTEMPTS
 from ..draw import draw_plan
@@ -27,8 +27,8 @@ class RandomSearch:
     Each plan follows from the number of its round. Shard `k` of `n` draws the rounds `k`, `k + n`, and so on,
     so no two shards draw the same one.
 
-    A pass needs every variant to be proved. So after `FREE_EPISODES`, and as long as `seen_kinds` has no
-    failure, the variants that chance has left out are drawn on purpose. Those that were void run alone.
+    After `FREE_EPISODES`, the variants that chance has left out are drawn on purpose. Those that were void
+    run alone. A pass needs every variant, and after a finding each of them may still show another bug.
 
     One easy bug must not hide the others. So a plan is mostly drawn again if it `has_known_cause`.
     """
@@ -38,13 +38,11 @@ class RandomSearch:
         space: Space,
         shard: tuple[int, int],
         totals: Totals,
-        seen_kinds: Collection[str],
         has_known_cause: Callable[[FaultPlan], bool],
     ):
         self._has_known_cause = has_known_cause
         self._space = space
         self._totals = totals
-        self._seen_kinds = seen_kinds
         self._next_round = shard[0]
         self._shard_count = shard[1]
         self._attempts = Counter[str]()
@@ -86,8 +84,8 @@ class RandomSearch:
         return plan
 
     def _missing_variants(self, slot: Slot) -> list[str]:
-        """Return the variants that a pass still needs."""
-        if self._seen_kinds or self._totals.searched < FREE_EPISODES:
+        """Return the variants that are neither proved, running nor given up."""
+        if self._totals.searched < FREE_EPISODES:
             return []
         running: set[str] = set()
         for trial in slot.running:
