@@ -20,6 +20,8 @@ _GRACE_S = 0.5
 # largest share of a rate limit.
 _WANTED, _LEAST, _MOST, _SHARE = 12.0, 4, 100, 0.1
 _PROBE_BITS = (20 + 8 + 48 + LINK_HEADER_BYTES) * 8
+# Probes to each peer before the fault; a busy machine may hold up one of them.
+_BASELINE_ROUNDS = 3
 # How many standard deviations a count may be off.
 _DEVIATIONS = 4.0
 # Tolerance of a delay: this share of it, or this many seconds if that is more.
@@ -115,7 +117,7 @@ class Measurement:
     def baseline(self) -> None:
         """Measure how long a probe takes to leave without the fault."""
         tally = Tally()
-        for peer in self.peers[:3]:
+        for peer in self.peers[:3] * _BASELINE_ROUNDS:
             self.departures.send(peer, 1)
         held_s = max((burst.held_s for burst in self.departures.bursts.values()), default=0.0)
         deadline = time.monotonic() + 0.02 + held_s

@@ -359,3 +359,18 @@ def test_packets_of_others_are_let_go_also_where_netem_fails(monkeypatch):
     monkeypatch.setattr(_nfqueue, "release_all", lambda **_: done.append("release"))
     assert fault._applied_by_netem(0.0) is False
     assert done == ["load", "release", "delete"]
+
+
+def test_one_probe_that_a_busy_machine_has_held_up_does_not_become_the_baseline(monkeypatch):
+    departures = Mock(bursts={0: _departures.Burst()}, burst_of={})
+
+    def settle(_wait_s, tally, *_limits):
+        tally.delays_s += [0.008, *[0.0001] * (departures.send.call_count - 1)]
+        departures.bursts.clear()
+
+    departures.settle = settle
+    monkeypatch.setattr(_measure, "Departures", Mock(return_value=departures))
+    monkeypatch.setattr(_measure, "device_to", Mock())
+    measurement = _measure.Measurement(Impairment(delay_s=0.05), {"affected": {"n2": "10.0.0.2"}}, 6.0, 0.5)
+    measurement.baseline()
+    assert measurement.base_s == 0.0001
