@@ -207,7 +207,7 @@ class BareMetal(HandWritten):
     Required
     """
     allow_erase: bool = False
-    """Lets `search`, `regress` and `reset` [erase data](../concepts/safety.md#erasing-data) without asking.
+    """Lets the commands that [erase data](../concepts/safety.md#erasing-data) do so without asking.
     """
 
 

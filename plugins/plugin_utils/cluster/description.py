@@ -195,8 +195,8 @@ class Cluster(HandWritten):
     none. Partitions count only with `attach`, where the default is 1.
     """
     allow_outages: bool = False
-    """Lets a search take down more nodes than `partition_tolerance`, up to all. New containers then get a
-    [disk](cluster.md#limits) for power cuts.
+    """Lets a search or a grid take down more nodes than `partition_tolerance`, up to all. New containers then
+    get a [disk](cluster.md#limits) for power cuts.
     """
     max_rate: Annotated[float, Field(gt=0, le=20000)] | None = None
     """For slow clusters: the upper limit for a scenario's `rate`. It does not slow down `users` without a

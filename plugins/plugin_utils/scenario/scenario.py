@@ -108,7 +108,7 @@ class Scenario(HandWritten):
     search: Search = Field(default_factory=Search)
     """What `testbed search` may draw."""
     finding: Certified | None = None
-    """What `testbed search` has found with this scenario, for `testbed regress`."""
+    """What a search or a grid has found with this scenario, for `testbed regress`."""
 
     _source: Source | None = PrivateAttr(default=None)
     _locustfile: dict[str, Any] = PrivateAttr(default={})

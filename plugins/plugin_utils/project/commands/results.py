@@ -97,7 +97,7 @@ def report(**given: Any) -> None:
 )
 @click.argument("folders", metavar="FOLDER...", nargs=-1, required=True, type=click.Path())
 def merge(folders: Sequence[str]) -> None:
-    """Merge the shards of a search, without a lab.
+    """Merge the shards of a search or a grid, without a lab.
 
     Each FOLDER holds the results of one shard, or the folders of several.
     """

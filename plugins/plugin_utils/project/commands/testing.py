@@ -45,7 +45,8 @@ from .playing import as_text, finish, needs_ansible, play, with_absolute_paths
 @click.option(
     "--since",
     metavar="GRID",
-    help="Compare with this grid: its folder, or a copy of its campaign.json. The default is the last one.",
+    help="Compare with this grid: its folder, or a copy of its campaign.json. The default is each cell's "
+    "latest answer.",
 )
 @click.option("--fail-if-worse", is_flag=True, help="Exit with 0 if no broken cell has become worse.")
 @click.option("--resume", is_flag=True, help="Continue the newest grid of this system.")
@@ -171,7 +172,7 @@ def search(**given: Any) -> None:
 @with_inventory
 @as_playbook
 def regress(before: Sequence[str], after: Sequence[str], **given: Any) -> None:
-    """Run the findings of a search again.
+    """Run the findings of a search or a grid again.
 
     Without a FINDING, it runs all that are in findings/. Every run erases the data of the cluster's systems,
     except on attached hosts.
