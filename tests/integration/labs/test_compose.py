@@ -117,6 +117,7 @@ def test_three_replicas_pass_until_an_option_plants_a_bug(tmp_path, push):
         assert certified(folder, scenario)["finding"]["failed"] >= 3
 
 
+@pytest.mark.alone
 def test_an_application_loses_data_once_its_database_commits_asynchronously(tmp_path, push):
     layers = debian_layers("postgresql", "python3-psycopg2")
     health = {"Test": ["CMD", "/usr/lib/postgresql/15/bin/pg_isready", "-h", "db"]}

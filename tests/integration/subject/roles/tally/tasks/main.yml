@@ -22,10 +22,17 @@
     mode: "0644"
   register: tally_unit
 
+# A server that sees its peer restart would take that for a fault, and set off its defects.
+- name: Stop every old server before a new one starts # noqa: no-handler
+  ansible.builtin.systemd_service:
+    name: tally.service
+    state: stopped
+  when: tally_server is changed or tally_unit is changed
+
 - name: Start the server
   ansible.builtin.systemd_service:
     name: tally.service
-    state: "{{ (tally_server is changed or tally_unit is changed) | ternary('restarted', 'started') }}"
+    state: started
     enabled: true
     daemon_reload: "{{ tally_unit is changed }}"
 
