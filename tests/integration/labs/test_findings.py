@@ -33,7 +33,7 @@ def test_redis_with_snapshots_only_loses_writes_in_a_kill_until_it_gets_a_log(tm
         (fault,) = yaml.safe_load((tmp_path / "findings/redis-data-loss.yml").read_text())["conditions"]
         assert fault["action"] == "kill"
         call(tmp_path, "run", "findings/redis-data-loss.yml", "--repeat", "3", status=10)
-        call(tmp_path, "regress", status=10)
+        call(tmp_path, "regress", "redis-data-loss", status=10)
         assert_judged(Results.read(failed_regression(tmp_path)), "history", "fail", kind="lost")
 
         tasks.write_text(with_log)

@@ -37,6 +37,7 @@ STAGES = [
 ]
 
 
+@pytest.mark.alone
 def test_each_stage_fails_for_its_own_reason_and_only_a_required_one_stops_the_rest(tmp_path):
     pipeline = {"name": "Planted Bugs", "stages": [{**stage, "time_limit": "7m"} for stage in STAGES]}
     for name, content in {"slow": SLOW, "stale": STALE, "pipeline": pipeline}.items():
