@@ -4,3 +4,4 @@ bugfixes:
   - A slow ``disk`` is no longer refused because a busy machine has delayed one series of test writes. The message names the true limit.
   - After its first finding, a search left the remaining variants to chance, so one bug could hide another. It now tries each of them, as a search without a finding does.
   - A delay towards a single peer is no longer left unproved because a busy machine has held up one probe before the fault.
+  - A link fault whose delay was not as requested says what was measured, instead of "its effect was not observed".

@@ -99,6 +99,15 @@ def delay_right(asked: Impairment, measured_s: float, base_s: float, count: int,
     )
 
 
+def wrong_delay(measured: Mapping[str, Any]) -> str:
+    """Say how a measured delay differs from the request; empty if it is right, or was not measured."""
+    delay = measured.get("delay")
+    if not delay or delay["right"] or delay["measured_ms"] is None:
+        return ""
+    added_ms = max(delay["measured_ms"] - delay["before_ms"], 0.0)
+    return f"it added a delay of {added_ms:.1f} ms instead of {delay['asked_ms']:g} ms"
+
+
 class Measurement:
     """Sends probes to the peers of one fault, and compares the result with the request."""
 

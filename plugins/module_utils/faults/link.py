@@ -36,7 +36,7 @@ from ._cut_rules import matches
 from ._link_backend import NETEM, NFQUEUE, choose, without_route
 from ._link_parameters import PARAMETERS, parameter_problems
 from ._link_tables import LinkTables, families_of
-from ._measure import Measurement
+from ._measure import Measurement, wrong_delay
 from ._peers import peer_address, with_peer_nodes
 from ._reach import find_reach, planned_addresses
 
@@ -344,6 +344,7 @@ class Link(Fault):
             "packets": {"out": counted.get("dropped", 0)},
             "counted": {"matched": rules["packets"], **counted},
             "measured": measured,
+            **({"reason": reason} if (reason := wrong_delay(measured)) else {}),
             **self._reach.evidence(self._tables.left_open(rules)),
             **({"note": PROBES_DROPPED} if self.firewall_drops_probes else self.peers_back.evidence()),
         }

@@ -131,7 +131,7 @@ def _lacks_effect(node: NodeActs, held: Sequence[Entry]) -> list[str]:
     if not seen and (missed := held[-1].get("missed")):
         return [] if node.may_miss else [printable(missed)]
     if not seen:
-        return ["its effect was not observed"]
+        return [printable(held[-1].get("reason") or "its effect was not observed")]
     if kind == "sum" and held[-1] is not seen[-1]:  # the last one covers the longest time
         return [f"its effect differed from the plan, measured up to {number(held[-1].get('t_s'), 0.0):.1f} s"]
     if kind == "level":

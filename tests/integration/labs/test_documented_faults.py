@@ -19,6 +19,8 @@ pytestmark = [pytest.mark.lab, pytest.mark.slow]
 NEEDS_A_KERNEL = ("step", "skew", "strobe", "panic")
 # tests/integration/twin/test_interface_down.py has this fault type.
 NEEDS_A_TWIN = "interface"
+# Without netem, a process delays the packets, and a busy machine makes it late.
+NEEDS_IDLE_CPUS = "link"
 
 
 @pytest.fixture(scope="module")
@@ -47,7 +49,8 @@ def scenarios():
         if fault_class(kind).corrupts_data({"action": ""}):
             yield from (pytest.param([each], id=f"{kind}-{n}") for n, each in enumerate(conditions))
         elif conditions:
-            yield pytest.param(conditions, id=kind)
+            marks = [pytest.mark.alone] if kind == NEEDS_IDLE_CPUS else []
+            yield pytest.param(conditions, id=kind, marks=marks)
 
 
 @pytest.fixture(params=list(scenarios()))

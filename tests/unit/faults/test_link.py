@@ -374,3 +374,10 @@ def test_one_probe_that_a_busy_machine_has_held_up_does_not_become_the_baseline(
     measurement = _measure.Measurement(Impairment(delay_s=0.05), {"affected": {"n2": "10.0.0.2"}}, 6.0, 0.5)
     measurement.baseline()
     assert measurement.base_s == 0.0001
+
+
+def test_a_delay_that_was_measured_and_is_wrong_is_named_with_both_values():
+    delay = {"asked_ms": 50.0, "measured_ms": 56.7, "before_ms": 0.1, "right": False}
+    assert _measure.wrong_delay({"delay": delay}) == "it added a delay of 56.6 ms instead of 50 ms"
+    for other in ({}, {"delay": delay | {"right": True}}, {"delay": delay | {"measured_ms": None}}):
+        assert _measure.wrong_delay(other) == ""

@@ -61,6 +61,11 @@ def test_a_fault_that_the_agent_holds_is_proved_by_its_acts_and_its_effect():
     assert "n2: its ledger has no entry" in pause(*held("n1")).reason
 
 
+def test_a_node_may_say_why_its_fault_did_not_have_the_planned_effect():
+    lines = [line | {"reason": "it was too weak"} for line in held("n2", effective=False)]
+    assert "n2: it was too weak" in pause(*held("n1"), *lines).reason
+
+
 @pytest.mark.parametrize(
     ("start_s", "effective", "may_be_late", "proved"),
     [(7.0, True, True, True), (7.0, True, False, False), (8.0, True, True, False), (7.0, False, True, False)],
