@@ -35,5 +35,6 @@ def test_a_file_is_repeated_whole_until_even_its_teardown_passes(tmp_path):
     (tmp_path / "test_bad.py").write_text(TWO_TESTS)
     assert session() == (0, "2 passed, 1 deselected")
     assert session() == (0, "3 deselected")
-    (tmp_path / "test_skips.py").write_text("import pytest\ndef test_it(): pytest.skip()")
-    assert session() == session() == (0, "1 skipped, 3 deselected")
+    (tmp_path / "test_skips.py").write_text(f"import pytest\ndef test_it(): pytest.skip(){TWO_TESTS}")
+    assert session() == (0, "2 passed, 1 skipped, 3 deselected")
+    assert session() == (0, "1 skipped, 5 deselected")
