@@ -14,8 +14,8 @@ SKIPPED = "skipped "
 class Resuming:
     """Lists each passed or skipped test in a file.
 
-    A file with another test is repeated whole, as its tests may build on each other. A skipped test is
-    repeated alone, as the suite has to see its reason again.
+    A file with a failed or missing test is repeated whole, as its tests may build on each other. A skipped
+    test is repeated alone, as the suite has to see its reason again.
     """
 
     def __init__(self, record: Path, is_worker: bool) -> None:
