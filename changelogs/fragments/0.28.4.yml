@@ -2,6 +2,6 @@
 release_summary: A finding no longer keeps a search from the faults that it has not tried.
 bugfixes:
   - A slow ``disk`` is no longer refused because a busy machine has delayed one series of test writes. The message names the true limit.
-  - After its first finding, a search left the remaining variants to chance, so one bug could hide another. It now tries each of them, as a search without a finding does.
+  - After a finding, a search now still tries each remaining variant. Before, it left them to chance, so one bug could hide another.
   - A delay towards a single peer is no longer left unproved because a busy machine has held up one probe before the fault.
   - A link fault whose delay was not as requested says what was measured, instead of "its effect was not observed".
