@@ -49,7 +49,7 @@ nightly:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   timeout: 3 hours
   script:
-    - make pipeline CONTEXT=release
+    - make pipeline CONTEXT=release ARGS='-e limit_scale=4'
 
 search:
   rules:

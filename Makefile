@@ -93,8 +93,8 @@ test-labs: setup-dev ## Run the slow lab tests that need no virtual machine; res
 	python tests/suite.py slow --then labs
 	rm $(PASSED_LAB_TESTS)
 
-pipeline: setup-dev ## Run the CI pipeline for CONTEXT=feature, main or release
-	ansible-playbook playbooks/pipeline.yml -e context=$(CONTEXT) -e pipeline=$(PIPELINE)
+pipeline: setup-dev ## Run the CI pipeline for CONTEXT=feature, main or release (on two cores, add ARGS='-e limit_scale=4')
+	ansible-playbook playbooks/pipeline.yml -e context=$(CONTEXT) -e pipeline=$(PIPELINE) $(ARGS)
 
 unit: setup-dev ## Unit tests, except the slow ones: no root, no nodes
 	$(UNIT) -m "not slow"

@@ -21,10 +21,14 @@ jobs:
       - name: Install git and make
         run: apt-get update -qq && apt-get install -y -qq git make
       - uses: actions/checkout@v5
-      - name: Run the pipeline
-        run: |
-          git config --global --add safe.directory "$PWD"
-          make pipeline ${{ github.event_name == 'pull_request' && 'PIPELINE=smoke.yml' || 'CONTEXT=release' }}
+      - name: Trust the checkout
+        run: git config --global --add safe.directory "$PWD"
+      - name: Run the smoke test
+        if: github.event_name == 'pull_request'
+        run: make pipeline PIPELINE=smoke.yml
+      - name: Run the whole pipeline, with the time limits for two cores
+        if: github.event_name != 'pull_request'
+        run: make pipeline CONTEXT=release ARGS='-e limit_scale=4'
       - uses: actions/upload-artifact@v5
         if: always()
         with:
