@@ -132,6 +132,30 @@ def test_each_criterion_needs_enough_waiting_at_its_own_time(wanted, down, too_l
     assert verdict(criteria, run(enough, down, wanted, latency_s=0.4)) == "unknown"
 
 
+@pytest.mark.parametrize(
+    ("rule", "wanted"),
+    [(criteria, {"error_rate": 0.1}), (criteria, {"throughput": 45}), (outages, {"longest_outage": "5s"})],
+)
+@pytest.mark.parametrize(
+    ("down", "latency_s", "waiting", "expected"),
+    [
+        ([(1, 2), (4, 26)], 1.0, waits(0.3), "unknown"),
+        ([(1, 2), (4, 26)], 1.0, waits(0.2), "fail"),
+        ([(1, 2), (4, 26)], 0.01, waits(0.3), "fail"),
+        ([(3.5, 26)], 1.0, waits(0.3), "fail"),
+    ],
+    ids=["overloaded", "not starved", "refused at once", "still open when the fault began"],
+)
+def test_timeouts_before_any_fault_show_that_starvation_has_overloaded_the_lab(
+    rule, wanted, down, latency_s, waiting, expected
+):
+    evidence = run(waiting, down, wanted)
+    columns = evidence.columns
+    columns.timeout_s[:] = 1.0
+    columns.complete_s[~columns.answered] = columns.intended_s[~columns.answered] + latency_s
+    assert verdict(rule, evidence) == expected
+
+
 @pytest.mark.parametrize(("waiting", "expected"), [(waits(0.9, 0, 20), "fail"), (waits(0.4), "unknown")])
 def test_two_holders_are_excused_only_by_waiting_in_their_time(waiting, expected):
     evidence = run(waiting)

@@ -143,8 +143,16 @@ def _words(waiting: Waiting, period: Period) -> str:
 
 
 def _of_criteria(evidence: RunEvidence, waiting: Waiting) -> Iterator[Cause]:
+    load = Period(0.0, evidence.plan.duration_s)
+    is_overloaded = waiting.share_of(load) > MAX_WAITING_SHARE and _has_timed_out_before_faults(evidence)
     for wanted in evidence.plan.criteria:
         if wanted.query is not None or wanted.name not in GENERAL or GENERAL[wanted.name].final:
+            continue
+        if wanted.name == "detection_power":
+            continue
+        if is_overloaded:  # queues keep growing, so far more requests fail than the waiting alone explains
+            words = f"{_words(waiting, load)} Requests timed out even without a fault."
+            yield Cause(words, [Symptom.SLOW], Doubt.UNDECIDED, wanted.name)
             continue
         if wanted.name == LONGEST_OUTAGE:
             misses = _long_outages(evidence, wanted.threshold)
@@ -155,6 +163,15 @@ def _of_criteria(evidence: RunEvidence, waiting: Waiting) -> Iterator[Cause]:
         if misses:
             worst = max((miss.period for miss in misses), key=waiting.within)
             yield Cause(_words(waiting, worst), [Symptom.SLOW], Doubt.UNDECIDED, wanted.name)
+
+
+def _has_timed_out_before_faults(evidence: RunEvidence) -> bool:
+    plan = evidence.plan
+    starts_s = [fault.window(plan.fault(fault.id))[0] for fault in evidence.faults]
+    columns = evidence.columns
+    deadline_s = columns.intended_s + columns.timeout_s
+    in_time = columns.complete_s < deadline_s
+    return bool((~in_time & (deadline_s < min(starts_s, default=plan.duration_s))).any())
 
 
 def _long_outages(evidence: RunEvidence, allowed_s: float) -> list[Miss]:
@@ -171,8 +188,6 @@ def _long_outages(evidence: RunEvidence, allowed_s: float) -> list[Miss]:
 
 def _candidates(wanted: PlannedCriterion, evidence: RunEvidence, waiting: Waiting) -> list[Miss]:
     """Return the periods of which one must have had enough waiting to explain a missed criterion."""
-    if wanted.name == "detection_power":
-        return []
     judged = evaluate(wanted, evidence.measurable)
     if judged.verdict != "fail" or judged.actual is None:
         return []
