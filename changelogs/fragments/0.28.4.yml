@@ -1,7 +1,7 @@
 ---
 release_summary: A finding no longer keeps a search from the faults that it has not tried.
 bugfixes:
-  - A run whose requests time out even before its first fault, on a starved machine, is ``unknown`` instead of ``fail``.
+  - If requests time out on a starved machine even before the first fault, a missed timing criterion is ``unknown`` instead of ``fail``.
   - A slow ``disk`` is no longer refused because a busy machine has delayed one series of test writes. The message names the true limit.
   - After a finding, a search now still tries each remaining variant. Before, it left them to chance, so one bug could hide another.
   - A delay towards a single peer is no longer left unproved because a busy machine has held up one probe before the fault.
