@@ -3,13 +3,11 @@
 # docs/reference/pipeline.md states what has been tried.
 image: debian:12
 
-variables:
-  # Ansible ignores an ansible.cfg in a folder that everybody may write to, as GitLab's is.
-  ANSIBLE_CONFIG: $CI_PROJECT_DIR/ansible.cfg
-
 default:
   before_script:
     - apt-get update -qq && apt-get install -y -qq git make mount
+    # Ansible ignores an ansible.cfg in a folder that everybody may write to, as GitLab's are.
+    - chmod -R o-w .
     # The nodes' disks cannot lie on the container's overlay.
     - mkdir -p /builds/foundation-testbed /var/lib/foundation-testbed
     - mount --bind /builds/foundation-testbed /var/lib/foundation-testbed

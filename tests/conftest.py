@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Set how long Hypothesis searches: briefly by default, longer with HYPOTHESIS_PROFILE=thorough."""
+"""What all tests share. Hypothesis searches briefly, or longer with HYPOTHESIS_PROFILE=thorough."""
 
 from __future__ import annotations
 
@@ -24,6 +24,9 @@ COMMON = settings(
 settings.register_profile("quick", COMMON, max_examples=60, derandomize=True)
 settings.register_profile("thorough", COMMON, max_examples=3000)
 settings.load_profile(os.environ.get("HYPOTHESIS_PROFILE", "quick"))
+
+# A pipeline sets this for its stages. It would hide the ansible.cfg of a test's own project.
+os.environ.pop("ANSIBLE_CONFIG", None)
 
 
 @pytest.hookimpl(wrapper=True)

@@ -73,7 +73,6 @@ def test_the_shell_of_a_power_switch_works_with_a_login_script_and_requiretty(tm
 
 def test_forks_and_pipelining_of_the_users_ansible_cfg_hold(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    monkeypatch.delenv("ANSIBLE_CONFIG", raising=False)
     (tmp_path / "ansible.cfg").write_text("[defaults]\n")
     usual = set(default_environment())
     (tmp_path / "ansible.cfg").write_text(

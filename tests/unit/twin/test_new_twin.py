@@ -36,8 +36,7 @@ VAULT = VaultLib([("default", VaultSecret((EXAMPLE / "vault_password.txt").read_
 def site(tmp_path, monkeypatch):
     folder = shutil.copytree(EXAMPLE, tmp_path / "site")
     monkeypatch.chdir(folder)
-    for name in ("ANSIBLE_CONFIG", "ANSIBLE_INVENTORY"):
-        monkeypatch.delenv(name, raising=False)
+    monkeypatch.delenv("ANSIBLE_INVENTORY", raising=False)
     return folder
 
 
