@@ -81,7 +81,7 @@ destroy: setup-run ## Remove the lab completely, except for cached images
 purge: setup-run ## Remove the lab and the cached images
 	@$(TESTBED) down $(ARGS) -e lab_container_purge_images=true -e lab_vm_purge_images=true
 
-test: setup-dev ## Run the tests for a change (12 to 20 minutes on two cores)
+test: setup-dev ## Run the tests for a change (10 to 25 minutes on two cores)
 	python tests/suite.py nodes lint-quick unit browser
 
 test-all: export HYPOTHESIS_PROFILE = thorough

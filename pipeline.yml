@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=schemas/pipeline.schema.json
 ---
 # The CI pipeline of this project; docs/reference/pipeline.md explains each key.
-# The time limit of the unit tests needs eight cores. On two, add `-e limit_scale=4`.
+# The time limit of the unit tests needs four fast cores, or eight slow ones. On two, add `-e limit_scale=4`.
 name: Foundation Testbed
 stages:
   - name: Unit Tests
