@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import gc
 import os
 
@@ -45,6 +46,13 @@ def _forget_the_cluster():
     yield
     hand_over(LoadedCluster())
     client_variables.VALUES.clear()
+
+
+@pytest.fixture(autouse=True)
+def _restore_the_event_loop():
+    """Undo a load's choice of uvloop, whose timers may fire a millisecond early."""
+    yield
+    asyncio.set_event_loop_policy(None)
 
 
 @pytest.fixture(autouse=True, scope="session")
