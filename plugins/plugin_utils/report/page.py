@@ -7,6 +7,7 @@ from __future__ import annotations
 import os
 import shlex
 from collections.abc import Iterable, Mapping, Sequence
+from functools import cache
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -121,6 +122,7 @@ def render(
     return environment().get_template("report.html.j2").render(context)
 
 
+@cache
 def environment() -> Environment:
     """Return the Jinja environment of the pages: it escapes all values, and missing ones are empty."""
     made = Environment(
