@@ -27,11 +27,13 @@ from testbed_service.web import Answer, Arguments, Handler, application
 SLOW_ANSWERS, DELAY_S = "slow_answers", 0.55
 """A deliberate bug that every service can have: each answer takes this much longer."""
 COMMON = files("testbed_service") / "openapi.yml"
+_LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 
 def described(*parts: Traversable) -> Contract:
     """Merge the parts of a service's contract with the common part."""
-    return Contract(merged([yaml.safe_load(part.read_text(encoding="utf-8")) for part in (*parts, COMMON)]))
+    texts = [part.read_text(encoding="utf-8") for part in (*parts, COMMON)]
+    return Contract(merged([yaml.load(text, _LOADER) for text in texts]))
 
 
 class Base:
