@@ -31,6 +31,8 @@ class QuickScheduling(LoadScopeScheduling):
     """Gives `faults`, `runs` and the tests with labs of their own one worker each, so only two make `lab`."""
 
     def _split_scope(self, nodeid):
+        if "/test_every_lease.py" in nodeid:  # so that the workers end at about the same time
+            return "runs"
         folder = nodeid.split("/")[2]
         return folder if folder in ("faults", "runs") else "own labs"
 

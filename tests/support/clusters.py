@@ -4,6 +4,9 @@
 
 from __future__ import annotations
 
+from functools import cache
+from pathlib import Path
+
 from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import plan_text
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.programs import program_of
@@ -16,8 +19,13 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems 
 
 def with_every_system(count: int = 5) -> ClusterView:
     """Return a lab of containers, `n1` and so on, with one observer."""
+    return _with_systems(count, tuple(all_systems().items()))
+
+
+@cache
+def _with_systems(count: int, roles: tuple[tuple[str, Path], ...]) -> ClusterView:
     nodes = {f"n{i}": f"10.77.0.{10 + i}" for i in range(1, count + 1)}
-    systems = {name: read_system(name) for name in all_systems()}
+    systems = {name: read_system(name) for name, _folder in roles}
     return ClusterView(
         "local", nodes, {"observer1": "10.77.0.2"}, {name: list(systems) for name in nodes},
         {name: system.workloads for name, system in systems.items()},

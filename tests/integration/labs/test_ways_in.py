@@ -119,14 +119,16 @@ class TestTheTwinOfAPlaybook:
         site = ["--inventory", "hosts", "--playbook", "site.yml", "--load", "redis://10.77.204.12"]
         new_project(folder, "wtwin", "10.77.203.0/24", *site)
         with cluster(folder, "wtwin"):
-            edit(folder / "roles/wtwin/system.yml", longest_outage="20s")
             yield folder
 
     def test_it_recovers_from_an_interface_that_was_down(self, twin):
+        edit(twin / "roles/wtwin/system.yml", longest_outage="20s")
         down = {"type": "interface", "nodes": ["db2"], "at": "2s", "for": "2s"}
         assert run(twin, down, duration="12s")["outages"]
 
     def test_the_grid_finds_the_primary_and_the_writes_that_its_crash_loses(self, twin):
+        # Each run of a cell lasts more than twice the outage that is allowed.
+        edit(twin / "roles/wtwin/system.yml", longest_outage="4s")
         call(twin, "grid", "--only", "db/redis-server (active),crashed", "--labs", "1", status=10)
         summary = last_campaign(twin)
         (cell,) = [cell for cell in summary.grid.cells if cell.has_failed]
