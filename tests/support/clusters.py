@@ -8,6 +8,8 @@ from functools import cache
 from pathlib import Path
 
 from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.workload import add_role
+from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.fields import short_name
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import plan_text
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.programs import program_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
@@ -19,7 +21,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems 
 
 def with_every_system(count: int = 5) -> ClusterView:
     """Return a lab of containers, `n1` and so on, with one observer."""
-    return _with_systems(count, tuple(all_systems().items()))
+    roles = all_systems()
+    for name, folder in roles.items():
+        add_role(short_name(name), folder)  # the fixture `project` may have removed it since the last read
+    return _with_systems(count, tuple(roles.items()))
 
 
 @cache
