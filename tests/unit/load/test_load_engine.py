@@ -303,12 +303,8 @@ def test_operations_run_in_the_event_loop_that_the_adapter_wants(tmp_path):
             return loops[-1]
 
     adapter.Client, adapter.event_loop_policy = Client, Own
-    before = asyncio.get_event_loop_policy()
-    try:
-        assert run_load(make_program(), time.time_ns(), str(tmp_path), adapter) == 0
-        assert len(loops) == 1 and Records(tmp_path).summary["sent"] > 0
-    finally:
-        asyncio.set_event_loop_policy(before)
+    assert run_load(make_program(), time.time_ns(), str(tmp_path), adapter) == 0
+    assert len(loops) == 1 and Records(tmp_path).summary["sent"] > 0
 
 
 @pytest.mark.parametrize("system", ["etcd", "foundation", "mabeam"])

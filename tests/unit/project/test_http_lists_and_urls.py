@@ -68,8 +68,7 @@ def test_an_error_is_found_in_any_entry(results):
         ('{"orders": 3}', "wrong form"),
     ],
 )
-def test_a_trial_explains_a_result_of_the_wrong_form(http, monkeypatch, answer, problem):
-    monkeypatch.setattr("asyncio.set_event_loop_policy", lambda _policy: None)  # it would outlast the test
+def test_a_trial_explains_a_result_of_the_wrong_form(http, answer, problem):
     http.answer, lines = answer, []
     assert try_client(SYSTEM, describe(http, ".orders"), 1.0, lines.append)["failed"]
     assert problem in lines[-1]
