@@ -127,7 +127,7 @@ class TestTheTwinOfAPlaybook:
         assert run(twin, down, duration="12s")["outages"]
 
     def test_the_grid_finds_the_primary_and_the_writes_that_its_crash_loses(self, twin):
-        # Each run of a cell lasts more than twice the outage that is allowed.
+        # A short limit keeps the test short, as each run of a cell lasts more than twice the limit.
         edit(twin / "roles/wtwin/system.yml", longest_outage="4s")
         call(twin, "grid", "--only", "db/redis-server (active),crashed", "--labs", "1", status=10)
         summary = last_campaign(twin)
