@@ -2,8 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The files that a release wrote for a twin still work, and its runs, grids and findings still open.
 
-`twins/0.22.1.tar.xz` was recorded on containers by the commit bd8f4e64. It is the example site with its four
-mistakes after `new`, `up`, a run, a search with a grid and a search without one. The HTML pages are left out.
+Each archive in `twins/` is the example site with its four mistakes after `new`, `up` and a run on containers,
+without the HTML pages. `0.22.1.tar.xz`, of the commit bd8f4e64, also has a search with a grid and one without.
+`0.28.4.tar.xz`, of 3afe77ac, has a whole grid with the runs of its findings, and a copy of its `campaign.json`.
 """
 
 from __future__ import annotations
@@ -23,12 +24,19 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results
 from ansible_collections.foundation.testbed.tests.support.stored_campaigns import is_part, unpack
 
 COLLECTIONS = Path(__file__).parents[3] / ".collections"
-ARCHIVES = sorted(Path(__file__).with_name("twins").glob("*.tar.xz"))
+ARCHIVES = Path(__file__).with_name("twins")
+CAMPAIGNS = {"0.22.1": 2, "0.28.4": 1}
+RUNS = {"0.22.1": 4, "0.28.4": 5}
 
 
-@pytest.fixture(params=ARCHIVES, ids=lambda path: path.name)
-def site(request, tmp_path):
-    return unpack(request.param, tmp_path)
+@pytest.fixture(params=sorted(path.name.removesuffix(".tar.xz") for path in ARCHIVES.iterdir()))
+def release(request):
+    return request.param
+
+
+@pytest.fixture
+def site(release, tmp_path):
+    return unpack(ARCHIVES / f"{release}.tar.xz", tmp_path)
 
 
 def check(site, *arguments):
@@ -50,14 +58,16 @@ def test_the_scenario_of_new_still_compiles_for_the_twin(site):
     assert "process kill on lb1.staging.example.com" in check(site, "run", "site_killed")
 
 
-def test_a_finding_of_the_twin_regresses(site):
-    (finding,) = site.glob("findings/*.yml")
-    assert finding.stem in check(site, "regress")
+def test_the_findings_of_the_twin_regress(site):
+    findings = list(site.glob("findings/*.yml"))
+    output = check(site, "regress")
+    assert findings
+    assert [finding.stem for finding in findings if f"{finding.stem}:" not in output] == []
 
 
-def test_every_campaign_opens_whole_with_its_verdict_and_all_episodes(site):
+def test_every_campaign_opens_whole_with_its_verdict_and_all_episodes(site, release):
     files = list(site.glob("runs/*/campaign.json"))
-    assert len(files) == 2
+    assert len(files) == CAMPAIGNS[release]
     for file in files:
         stored = json.loads(file.read_text())
         summary = Summary.read(file.parent)
@@ -67,17 +77,19 @@ def test_every_campaign_opens_whole_with_its_verdict_and_all_episodes(site):
 
 
 def test_the_grid_still_shows_its_broken_cells(site):
-    (folder,) = site.glob("runs/*-search-site")
+    (folder,) = site.glob("runs/*-*-site")
     summary = Summary.read(folder)
     cells = {(cell.row, cell.column): cell.text for cell in summary.grid.cells}
     assert cells["web/nginx", "crashed"] == "stays down"
-    assert f"{cells['lb/haproxy', 'paused']} ✗" in words.terminal_text(summary, folder.name)
+    paused = cells.get(("lb/haproxy", "paused")) or cells["lb/haproxy (active)", "paused"]
+    assert f"{paused} ✗" in words.terminal_text(summary, folder.name)
 
 
-def test_every_run_gets_its_verdict_and_its_outages_again(site):
+def test_every_run_gets_its_verdict_and_its_outages_again(site, release):
     folders = [*site.glob("runs/*-site_killed"), *site.glob("runs/*/records/not-restarted-*")]
     folders += site.glob("runs/*/records/outage-*")
-    assert len(folders) == 4
+    folders += site.glob("runs/*-grid-site/records/*")
+    assert len(folders) == RUNS[release]
     for folder in folders:
         before = Results.read(folder)
         assert conclude(folder)["verdict"] == before.verdict

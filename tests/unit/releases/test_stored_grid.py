@@ -1,0 +1,63 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The grid of release 0.28.4 is still a baseline, and its runs still make the same cells and findings."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from unittest import mock
+
+import pytest
+import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import grid_words
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.beginning import new_summary
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.earlier_grids import given_grid
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.grid_run import URL_RATE, GridRun
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
+from ansible_collections.foundation.testbed.tests.support.own_files import read_view
+from ansible_collections.foundation.testbed.tests.support.stored_campaigns import unpack
+
+ARCHIVE = Path(__file__).with_name("twins") / "0.28.4.tar.xz"
+
+
+@pytest.fixture
+def stored(project):
+    unpack(ARCHIVE, project)
+    return Summary.read_file(Path("baseline.json"))
+
+
+def replayed():
+    """Return the grid that this release makes of the stored runs, compared with the baseline."""
+    keys = yaml.safe_load(Path("inventories/site/cluster.yml").read_text())
+    cluster = read_view(**keys | {"node_count": len(keys["nodes"]), "twin": keys["twin"] | {"folder": "."}})
+    space = build_space(read_subject("site", cluster, None, URL_RATE), cluster, only_grid=True)
+    summary = new_summary(space, (1, 1), None, "")
+    summary.command = "grid"
+    summary.min_episodes = 1
+    summary.earlier = given_grid("baseline.json", Path("runs"), "site")
+    summary.fails_only_if_worse = True
+    (folder,) = Path("runs").glob("*-grid-site")
+    idle_labs = mock.Mock(check=lambda _samples: {})
+    GridRun(space, summary, folder, mock.Mock(), 1).run(idle_labs, bool)
+    return summary
+
+
+def released_fields(cell):
+    return cell.model_dump(include={"table", "row", "column", "state", "longest_s", "kinds", "records"})
+
+
+@pytest.mark.usefixtures("stored")
+def test_the_same_grid_shows_no_change_against_the_baseline():
+    summary = replayed()
+    assert sum(cell.has_failed for cell in summary.grid.cells) == 10
+    assert grid_words.comparison(summary) == [f"Since {summary.earlier.run}: no cell has changed."]
+    assert (summary.verdict, summary.status) == ("fail", 0)
+
+
+def test_the_same_runs_make_the_same_cells_and_findings(stored):
+    summary = replayed()
+    assert list(map(released_fields, summary.grid.cells)) == list(map(released_fields, stored.grid.cells))
+    assert not any(cell.is_open for cell in summary.grid.cells)
+    assert [finding.name for finding in summary.findings] == [finding.name for finding in stored.findings]
