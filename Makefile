@@ -1,4 +1,4 @@
-# The two commands: `make demo` and `make test`. Both install what they need.
+# Start with `make grid`, `make demo` or `make test`. Each installs what it needs.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
@@ -37,10 +37,13 @@ EXPLAIN_STATUS = { status=$$?; case $$status in \
   11) echo 'The search ended with the verdict unknown. make reports that as "Error 11".';; \
   esac; exit $$status; }
 
-.PHONY: help demo search shop gallery scenarios run contracts heal destroy purge test test-all test-labs pipeline unit unit-all browser nodes slow labs machines hosts molecule molecule-all lint lint-quick versions docs bench bench-faults bench-scale bench-search bench-bugs link-backends setup-run setup-shop setup-vm setup-dev integration vm vm-short apart
+.PHONY: help grid demo search shop gallery scenarios run contracts heal destroy purge test test-all test-labs pipeline unit unit-all browser nodes slow labs machines hosts molecule molecule-all lint lint-quick versions docs bench bench-faults bench-scale bench-search bench-bugs link-backends setup-run setup-shop setup-vm setup-dev integration vm vm-short apart
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+
+grid: setup-run ## Deploy the example site with four mistakes, print its grid, and remove it (25 minutes)
+	@PYTHONPATH=$(CURDIR)/.collections python -m ansible_collections.foundation.testbed.tests.example_grid $(ARGS)
 
 demo: setup-run ## Create the lab, deploy etcd, partition it under load, judge and report
 	@$(TESTBED) up $(ARGS)

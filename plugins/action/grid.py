@@ -9,22 +9,22 @@ from typing import Any, ClassVar
 
 from ..module_utils.mistake import Mistake
 from ..plugin_utils.ansible_adapter.searching_action import SEARCHING_ARGUMENTS, SearchingAction
-from ..plugin_utils.campaign import beginning, grid_words, journal, resuming
-from ..plugin_utils.campaign.choosing_cells import only_system, read_selection
+from ..plugin_utils.campaign import beginning, grid_tables, journal, resuming
+from ..plugin_utils.campaign.choosing_cells import former_name_warnings, only_system, read_selection
 from ..plugin_utils.campaign.earlier_grids import given_grid, latest_answers
 from ..plugin_utils.campaign.grid_run import URL_RATE, GridRun, opening
 from ..plugin_utils.campaign.room import TwinRoom
 from ..plugin_utils.campaign.summary import Summary
 from ..plugin_utils.inputs.validation import InputError
-from ..plugin_utils.strategy.campaign import Campaign
 from ..plugin_utils.strategy.drawable import build_space
 from ..plugin_utils.strategy.grid.changes import EarlierGrid
+from ..plugin_utils.strategy.grid_campaign import GridCampaign
 from ..plugin_utils.strategy.space import Space
 from ..plugin_utils.strategy.subject import read_subject
 
 
 class ActionModule(SearchingAction):
-    """Try every cell of a system's grid, and repeat the broken ones."""
+    """Try every cell of a system's grid, and repeat the failed ones."""
 
     ARGUMENTS: ClassVar = {
         "system": {"type": "str"},
@@ -41,8 +41,8 @@ class ActionModule(SearchingAction):
         most_labs = self.room.most
         if self._task.check_mode:
             summary.longest_outage_s = space.subject.longest_outage_s
-            summary.grid = Campaign(space, (summary.shards[0], summary.of_shards)).whole_grid
-            self.live.say(f"{opening(space, summary, most_labs)}\n\n{grid_words.terminal_text(summary)}")
+            summary.grid = GridCampaign(space, summary.shard).whole_grid
+            self.live.say(f"{opening(space, summary, most_labs)}\n\n{grid_tables.terminal_text(summary)}")
             return {"changed": False}
         tries_fixes = isinstance(self.room, TwinRoom) and most_labs > 1
         return self.run_campaign(
@@ -64,6 +64,8 @@ class ActionModule(SearchingAction):
         given = self.options["since"]
         since = None if given is None else given_grid(given, self.runs_dir, subject.name)
         if not self.options["resume"]:
+            for warning in former_name_warnings(self.options["only"], space):
+                self.user.output.warning(warning)
             space.selection = read_selection(self.options["only"], space, self.runs_dir, since)
             return space, self._new_summary(space, shard, since or self._latest(subject.name)), None
         if self.options["only"]:

@@ -10,7 +10,8 @@ from typing import Any, ClassVar
 from ..plugin_utils.ansible_adapter.searching_action import SEARCHING_ARGUMENTS, SearchingAction
 from ..plugin_utils.campaign import beginning, journal, resuming
 from ..plugin_utils.campaign.episode import scenario_text
-from ..plugin_utils.campaign.search import Search, minimum_words, notes_of
+from ..plugin_utils.campaign.search import Search
+from ..plugin_utils.campaign.search_words import minimum_words, notes_of
 from ..plugin_utils.campaign.summary import Summary
 from ..plugin_utils.inputs.secrets import scenario_without_secrets
 from ..plugin_utils.strategy.coverage import MOST_MIN_EPISODES

@@ -20,7 +20,7 @@ options:
       - A scenario's name or path gives the system together with its load.
     type: str
   only:
-    description: Rows, columns, or C(broken) for the cells that broke when last tried. By default all.
+    description: Rows, columns, or C(failed) for the cells that failed when last tried. By default all.
     type: list
     elements: str
     default: []
@@ -31,7 +31,7 @@ options:
     type: str
     version_added: 0.27.0
   fail_if_worse:
-    description: Let a broken cell fail the task only if it has become worse. The verdict is still C(fail).
+    description: Let a failed cell fail the task only if it has become worse. The verdict is still C(fail).
     type: bool
     default: false
     version_added: 0.27.0

@@ -25,7 +25,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summar
 from ansible_collections.foundation.testbed.plugins.plugin_utils.gallery.running import started
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.fields import Strict
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import write_text
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import title_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import GALLERY_DIR
 from pydantic import Field
 
@@ -106,7 +105,7 @@ def result_of(row: Row, summary: Summary) -> Result:
         first_s=min((each.first_s for each in seen), default=None),
         episodes=summary.totals.episodes,
         void=summary.totals.void.total(),
-        other_findings=[title_of(each.kind) for each in summary.findings if each not in seen],
+        other_findings=[each.failure.standard_name for each in summary.findings if each not in seen],
         certificate=_in_words(max(seen, key=lambda each: each.is_done)) if seen and row.certify else "",
     )
 

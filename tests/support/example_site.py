@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A twin of `examples/site`, as the README makes it, for the tests and the benchmark of the grid."""
+"""A twin of `examples/site`, as the README makes it, for `make grid`, its tests and its benchmark."""
 
 from __future__ import annotations
 
@@ -23,7 +23,10 @@ FOUR_MISTAKES = {
 
 
 def write_twin(folder, name, subnet, has_mistakes):
-    """Copy the example into a new folder, and describe its twin; returns the folder."""
+    """Copy the example into a new folder, and describe its twin; returns the folder.
+
+    Without a subnet, the lab keeps the id and the subnet that `testbed new` has chosen.
+    """
     shutil.copytree(ROOT / "examples/site", folder)
     new = [
         sys.executable,
@@ -43,11 +46,12 @@ def write_twin(folder, name, subnet, has_mistakes):
         stdout=subprocess.DEVNULL,
         check=True,
     )
-    file = folder / "inventories" / name / "cluster.yml"
-    lab = {"testbed_id": name, "subnet": subnet}
-    file.write_text(
-        re.sub(r"(?m)^(testbed_id|subnet):.*", lambda key: f"{key[1]}: {lab[key[1]]}", file.read_text())
-    )
+    if subnet:
+        file = folder / "inventories" / name / "cluster.yml"
+        lab = {"testbed_id": name, "subnet": subnet}
+        file.write_text(
+            re.sub(r"(?m)^(testbed_id|subnet):.*", lambda key: f"{key[1]}: {lab[key[1]]}", file.read_text())
+        )
     with (folder / "roles" / name / "system.yml").open("a") as system:
         system.write("restarts: true\n")
     return folder

@@ -21,12 +21,12 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_
     DrawnFault,
     FaultPlan,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.placed_commands import PlacedCommands
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.tests.support.clusters import with_every_system
+from ansible_collections.foundation.testbed.tests.support.outcomes import flat_outcome
 
 SCENARIO = {"name": "s", "system": "etcd", "workload": {"rate": 150}}
 SEVEN = FaultPlan(
@@ -75,7 +75,7 @@ def cut_then_kill(plan):
 def system_with(seed=0, **rates):
     """Return a function from an episode to its outcome; each kind of failure has a function for its rate."""
     dice = random.Random(seed)
-    return lambda episode: Outcome(
+    return lambda episode: flat_outcome(
         failures={
             kind: f"It was {kind}." for kind, rate in rates.items() if dice.random() < rate(episode.plan)
         },

@@ -13,11 +13,11 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.choosi
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.grid_run import GridRun
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage import FaultCost, Outage
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.plan_words import plan_words
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.promised_faults import judges_outage
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
+from ansible_collections.foundation.testbed.tests.support.outcomes import flat_outcome
 from ansible_collections.foundation.testbed.tests.support.simulated_site import FLOATING, site
 
 
@@ -29,7 +29,7 @@ def space_of(cluster=None, only=()):
 
 
 def plan_of(job):
-    return job.about.broken.plan if job.remedy else job.about.plan
+    return job.about.failing.plan if job.remedy else job.about.plan
 
 
 class Simulation:
@@ -86,15 +86,15 @@ class Simulation:
                 until_heal=length_s < outage_s,
             )
         is_too_long = cost.longest_s > 5 and judges_outage(plan, self.space)
-        outcome = Outcome(
-            failures={"outage": "It was too long."} if is_too_long else {},
-            timing=Timing(restart_s=0.3),
-            connections=[("lb2", "web1")],
-            holders={FLOATING: "lb2"},
-            cost=cost,
-            follows=f"own-{self.jobs[-2].about.number}" if job.chain > 1 and len(self.jobs) > 1 else "",
-        )
-        return outcome.model_copy(update=self.changed(said, job))
+        fields = {
+            "failures": {"outage": "It was too long."} if is_too_long else {},
+            "timing": Timing(restart_s=0.3),
+            "connections": [("lb2", "web1")],
+            "holders": {FLOATING: "lb2"},
+            "cost": cost,
+            "follows": f"own-{self.jobs[-2].about.number}" if job.chain > 1 and len(self.jobs) > 1 else "",
+        }
+        return flat_outcome(**fields | self.changed(said, job))
 
     def cell(self, row, column):
         return next(cell for cell in self.summary.grid.cells if (cell.row, cell.column) == (row, column))

@@ -10,6 +10,7 @@ from unittest.mock import MagicMock, patch
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import beginning, journal, resuming
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episode import scenario_text
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.runner import Runner
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.search import Search
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
@@ -64,6 +65,6 @@ def resume(scenario, system, episodes):
     summary.run = folder.name
     labs = SimulatedLabs(system, episodes, Path("episode"))
     # While the clock stands still, an episode costs its estimate, however busy this machine is.
-    with patch(f"{Search.__module__}.time", monotonic=lambda: 0.0):
+    with patch(f"{Runner.__module__}.time", monotonic=lambda: 0.0):
         Search(space, summary, folder, MagicMock()).run(labs, bool)
     return folder, Summary.read(folder)

@@ -26,7 +26,8 @@ from ...module_utils.mistake import Mistake, mistakes_in
 from ...module_utils.values import whole
 from ...module_utils.words import counted
 from ..campaign.activity import RUNNING
-from ..campaign.episode import LabUnusable, ScenarioData
+from ..campaign.episode import LabUnusable
+from ..campaign.job import ScenarioData
 from ..campaign.labs import Labs
 from ..campaign.live import Live
 from ..campaign.room import (

@@ -33,7 +33,8 @@ from ...module_utils.lab.command import LabError
 from ...module_utils.lab.lock import locked
 from ...module_utils.lab.paths import LabPaths
 from ..campaign.activity import RUNNING, deploying
-from ..campaign.episode import CopyLeft, Lab, LabUnusable, ScenarioData
+from ..campaign.episode import CopyLeft, Lab, LabUnusable
+from ..campaign.job import ScenarioData
 from ..campaign.recovery_guard import RecoveryGuard
 from ..campaign.turns import taking_turn
 from ..campaign.twin_reset import INTERRUPTED, SharedBoots, TwinReset

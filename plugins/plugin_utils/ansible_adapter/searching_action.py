@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from ..campaign import beginning
-from ..campaign.search import Search
+from ..campaign.runner import Runner
 from ..campaign.summary import Summary
 from ..packing.agent_archive import role_checksums
 from ..strategy.episode_scenario import scenario_of
@@ -48,7 +48,7 @@ class SearchingAction(CampaignAction):
             self.live.say("The repository has changed. The twin is reset, and then your playbooks run again.")
 
     def run_campaign(
-        self, space: Space, summary: Summary, folder: Path | None, work_in: Callable[[Path], Search]
+        self, space: Space, summary: Summary, folder: Path | None, work_in: Callable[[Path], Runner[Any]]
     ) -> dict[str, Any]:
         """Run a campaign in its `folder`, or in a new one; returns the task's result."""
         self.confirm_erasing()

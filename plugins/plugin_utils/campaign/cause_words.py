@@ -10,12 +10,11 @@ from typing import NamedTuple
 from ..diagnosis.diagnosis import Remedy, TriedFix
 from ..diagnosis.remedies.tasks import file_name, remedy_words
 from ..manual import MISTAKES_GUIDE
-from ..records.judgement import NOT_RESTARTED
-from ..strategy.grid.cold_start import COLD_START
+from ..records.judgement import COLD_START, NOT_RESTARTED
 from .summary import Certificate
 
 FIXES = "fixes"
-"""The folder of a grid that has the tasks of the remedies which have held."""
+"""The folder of a grid that has the tasks of the remedies which have passed."""
 Row = tuple[str, str]
 """A label and its text. A row without a label continues the one before."""
 
@@ -40,14 +39,14 @@ def worst_first(findings: Sequence[Certificate]) -> list[Certificate]:
 
 
 def problem_title(finding: Certificate) -> str:
-    """Return what is wrong in a few words."""
+    """Return what is wrong as a sentence, with the help of the diagnosis."""
     if finding.diagnosis and finding.diagnosis.title:
         return finding.diagnosis.title
-    return "The site does not survive a cold start" if finding.kind == COLD_START else finding.title
+    return finding.title
 
 
 def offered_remedy(finding: Certificate) -> Remedy | None:
-    """Return the remedy of a finding if its cell has held with that."""
+    """Return the remedy of a finding if its cell has passed with that."""
     has_held = finding.fix is not None and finding.fix.has_held
     return finding.diagnosis.remedy if finding.diagnosis and has_held else None
 
@@ -64,7 +63,7 @@ def diagnosis_rows(finding: Certificate, folder: str) -> Iterator[Row]:
     if finding.fix and diagnosis.remedy:
         yield from _fix_rows(finding.fix, diagnosis.remedy, folder)
     if diagnosis.topic and not offered_remedy(finding):
-        yield "cures", f"{MISTAKES_GUIDE}#{diagnosis.topic.value}"
+        yield "fixes", f"{MISTAKES_GUIDE}#{diagnosis.topic.value}"
 
 
 def _fix_rows(fix: TriedFix, remedy: Remedy, folder: str) -> Iterator[Row]:
@@ -72,12 +71,12 @@ def _fix_rows(fix: TriedFix, remedy: Remedy, folder: str) -> Iterator[Row]:
         yield "fix", f"{remedy_words(remedy)}. The tasks are in {folder}/{FIXES}/{file_name(remedy)}"
         yield (
             "",
-            f"With them, {fix.cell} held twice in a copy ({fix.text}). No other cell was tried with them.",
+            f"With them, {fix.cell} passed twice in a copy ({fix.text}). No other cell was tried with them.",
         )
     elif fix.has_broken:
-        yield "no fix", f"The usual remedy does not help: {remedy_words(remedy)}. In a copy: {fix.text}."
+        yield "no fix", f"The usual fix does not help: {remedy_words(remedy)}. In a copy: {fix.text}."
     else:
-        yield "no fix", f"None was tried to the end: {fix.obstacle.removesuffix('.')}."
+        yield "no fix", f"The usual fix could not be tested: {fix.obstacle.removesuffix('.')}."
 
 
 def _labelled(label: str, lines: Sequence[str]) -> Iterator[Row]:

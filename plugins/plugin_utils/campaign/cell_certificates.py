@@ -6,32 +6,32 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..strategy.campaign import Campaign
+from ..records.judgement import COLD_START
 from ..strategy.findings.cause import cause_of
 from ..strategy.findings.statistics import Tally
 from ..strategy.grid.cell_progress import cell_records_name
-from ..strategy.grid.cold_start import COLD_START
 from ..strategy.grid.grid_results import GridResults
+from ..strategy.grid_campaign import GridCampaign
 from ..strategy.plan_words import fault_words, has_length
 from ..strategy.stages.cell_findings import CellFinding
+from .grid_tables import cell_name
 from .summary import Certificate, CertifiedFault
 
 
-def cell_certificates(campaign: Campaign, grid: GridResults) -> Iterator[Certificate]:
+def cell_certificates(campaign: GridCampaign, grid: GridResults) -> Iterator[Certificate]:
     """Yield a finding for each kind of failure in each cell of a campaign's `grid`, in the cells' order."""
-    places = {cell.name: place for place, cell in enumerate(grid.cells)}
+    places = {cell.id: place for place, cell in enumerate(grid.cells)}
 
     def place_of(finding: CellFinding) -> int:
         return min(
-            (places.get(name, 0) for name in campaign.cells_of(finding.episode.plan)), default=len(places)
+            (places.get(cell, 0) for cell in campaign.cells_of(finding.episode.plan)), default=len(places)
         )
 
     for finding in sorted(campaign.cell_findings.findings, key=place_of):
         yield _of_cell(finding, campaign, grid)
     cold_starts = campaign.space.cold_starts
-    for cell in (
-        cell for cell in grid.cells if cell.has_failed and not cell.records
-    ):  # only resets showed it
+    shown_only_by_resets = [cell for cell in grid.cells if cell.has_failed and not cell.records]
+    for cell in shown_only_by_resets:
         yield Certificate(
             kind=COLD_START,
             sentence=cold_starts.sentence,
@@ -39,7 +39,7 @@ def cell_certificates(campaign: Campaign, grid: GridResults) -> Iterator[Certifi
             first_s=cold_starts.first_s,
             seen=cold_starts.failed,
             cause=(),
-            cells=[cell.name],
+            cells=[cell_name(cell.id)],
             retried=Tally(),
             rate=Tally(),
             drawn_faults=0,
@@ -53,7 +53,7 @@ def cell_certificates(campaign: Campaign, grid: GridResults) -> Iterator[Certifi
         )
 
 
-def _of_cell(finding: CellFinding, campaign: Campaign, grid: GridResults) -> Certificate:
+def _of_cell(finding: CellFinding, campaign: GridCampaign, grid: GridResults) -> Certificate:
     space = campaign.space
     plan = finding.episode.plan
     faults = [
@@ -67,15 +67,15 @@ def _of_cell(finding: CellFinding, campaign: Campaign, grid: GridResults) -> Cer
         )
         for fault in plan.faults
     ]
-    names = campaign.cells_of(plan)
-    cells = [cell for cell in grid.cells if cell.name in names]
+    tried = campaign.cells_of(plan)
+    cells = [cell for cell in grid.cells if cell.id in tried]
     return Certificate(
         kind=finding.kind,
         **finding.description._asdict(),
         first_s=finding.first.at_s,
         seen=finding.seen,
         cause=tuple(sorted(cause_of(plan, space))) if finding.needs_faults else (),
-        cells=[f"{cell.name} ({cell.text})" for cell in cells],
+        cells=[f"{cell_name(cell.id)} ({cell.text})" for cell in cells],
         lost=max((cell.lost for cell in cells), default=0),
         longest_s=max((cell.longest_s for cell in cells), default=0.0),
         retried=Tally() if finding.is_confirmed else finding.fresh,

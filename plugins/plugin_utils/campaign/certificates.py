@@ -15,6 +15,7 @@ from ..strategy.findings.finding import Finding
 from ..strategy.limits import MOST
 from ..strategy.loads import load_words
 from ..strategy.plan_words import fault_words, has_length, plan_words
+from ..strategy.search_campaign import SearchCampaign
 from ..strategy.space import Space
 from .summary import MOST_ITEMS, Certificate, CertifiedFault, OpenHang, hang_records_name, records_name
 
@@ -83,16 +84,13 @@ def _simplest(alike: list[Certificate]) -> Certificate:
     return best.model_copy(update=together)
 
 
-def certificates(
-    campaign: Campaign, inherited: Iterable[Certificate] = (), of_cells: Iterable[Certificate] = ()
-) -> list[Certificate]:
-    """Return the findings so far, with those of another release and those of a grid's cells."""
+def certificates(campaign: SearchCampaign, inherited: Iterable[Certificate] = ()) -> list[Certificate]:
+    """Return the findings of a search so far, with those of another release."""
     findings = [
         _certificate(finding, failure, campaign.space)
         for failure in campaign.failures.values()
         for finding in failure.reported
     ]
-    findings += of_cells
     seen_again = dict(campaign.inherited.seen_again)
     for finding in inherited:
         findings.append(finding.model_copy(update={"seen": finding.seen + seen_again.pop(finding.kind, 0)}))

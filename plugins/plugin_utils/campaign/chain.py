@@ -98,7 +98,7 @@ def _ends_chain(plan: Plan, outcome: Outcome, results: Results, records: RunReco
         return True
     return bool(
         outcome.failures
-        or outcome.was_asked_again
+        or outcome.machine.was_asked_again
         or any(judgement.doubt in HANGS for judgement in results.judgements)
         or any(check.anomalies or check.detail.undecided for check in results.checks)
         or any(check.verdict != "pass" for check in results.named_checks)

@@ -16,9 +16,9 @@ from ..records.judgement import Doubt
 from ..records.log_lines import LogLine, Logs
 from ..records.run_records import write_text
 from ..records.tracebacks import fold_tracebacks
-from ..strategy.campaign import Campaign
 from ..strategy.fault_plan import FaultPlan
 from ..strategy.findings.leads import Leads, Templates, leads_of, templates_of
+from ..strategy.search_campaign import SearchCampaign
 from ..strategy.trial import Episode
 from .summary import Certificate, records_name
 
@@ -38,7 +38,7 @@ def group_of(episode: Episode, kind: str, plan: FaultPlan) -> str | None:
     return PASSING if episode.plan == plan and not outcome.void else groups.get(episode.plan)
 
 
-def keep(folder: Path, campaign: Campaign, episode: Episode, records: Path | None) -> None:
+def keep(folder: Path, campaign: SearchCampaign, episode: Episode, records: Path | None) -> None:
     """Keep an episode for each finding that has room for it; remove the runs of plans that were replaced."""
     findings = {records_name(each.kind, each.plan): each for each in campaign.findings}
     for name, finding in findings.items():

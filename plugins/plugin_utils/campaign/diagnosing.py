@@ -41,7 +41,7 @@ def diagnoses_of(
         return list(logs.of_unit(node, unit))
 
     facts = ask_for_facts(run, hosts, origins)
-    known_map = site_map or outcome.site_map or SiteMap()
+    known_map = site_map or outcome.site.site_map or SiteMap()
     scene = Scene(records.plan, results, records, known_map, facts, origins, log_of)
     try:
         return diagnose(scene, [*outcome.failures, *outcome.separate])

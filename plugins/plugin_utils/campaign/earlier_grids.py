@@ -9,6 +9,7 @@ from pathlib import Path
 
 from ...module_utils.mistake import Mistake
 from ..inputs.validation import InputError
+from ..strategy.grid.cell_id import CellId
 from ..strategy.grid.changes import EarlierGrid, has_answer
 from ..strategy.grid.grid_results import MAX_CELLS, CellResult
 from .resuming import campaigns_of
@@ -28,7 +29,7 @@ _DETAILS: dict[str, object] = {
 def latest_answers(runs_dir: Path, scenario: str, with_searches: bool = False) -> EarlierGrid:
     """Return the latest answer of each cell, since the last whole grid; raises InputError.
 
-    A search does not hold its faults, so its outages cannot be compared with those of a grid.
+    A search does not extend its faults, so its outages cannot be compared with those of a grid.
     """
     summaries = (summary for _folder, summary in campaigns_of(runs_dir, scenario))
     return _answers_in(summary for summary in summaries if summary.is_grid or with_searches)
@@ -49,11 +50,11 @@ def given_grid(given: str, runs_dir: Path, scenario: str) -> EarlierGrid:
 
 def _answers_in(summaries: Iterable[Summary]) -> EarlierGrid:
     """Return the first answer of each cell in some campaigns, which begin with the newest."""
-    cells: dict[tuple[str, str], CellResult] = {}
+    cells: dict[CellId, CellResult] = {}
     run = ""
     for summary in summaries:
         for cell in filter(has_answer, summary.grid.cells):
-            cells.setdefault((cell.row, cell.column), cell.model_copy(update=_DETAILS))
+            cells.setdefault(cell.id, cell.model_copy(update=_DETAILS))
             run = run or summary.run
         if summary.grid.cells and summary.selection.is_whole and not summary.grid.untried:
             break

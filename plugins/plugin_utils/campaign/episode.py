@@ -51,21 +51,22 @@ from ..records.plan import Plan
 from ..records.results import Results
 from ..records.run_records import RunRecords, write_text
 from ..records.run_state import RunState
-from ..records.site_map import SiteMap, Watch
+from ..records.site_map import SiteMap
 from ..scenario.scenario import Scenario
 from ..strategy.hangs import after_second_wait, still_hung
-from ..strategy.outcome import UNHEALTHY, Outcome, outcome_of, unstarted
+from ..strategy.outcome import UNHEALTHY, Outcome
+from ..strategy.outcome_verdict import outcome_of, unstarted
 from ..twin.aiming import UnknownRole, aimed_cluster, needs_aiming
 from ..users_ansible.outcome import Playbook
 from .chain import Chain, can_be_chained, extended
 from .diagnosing import diagnoses_of
 from .earlier_keys import sample
+from .job import Job, ScenarioData
 from .recovery_guard import RecoveryGuard
 from .twin_reset import TwinReset
 
-ScenarioData = Mapping[str, Any]
 REMEDY_S = 300.0
-NO_REMEDY = "remedy not applied"
+NO_REMEDY = "fix not applied"
 
 
 class LabUnusable(Exception):
@@ -101,7 +102,11 @@ def _yaml(data: Any, flow: bool | None) -> str:
 
 @dataclass
 class Lab:
-    """A cluster that stays up. `folder` holds its current episode; `state` is what all its runs share."""
+    """A cluster that stays up, and runs one episode at a time.
+
+    `folder` holds the current episode, and `state` is what all runs share. Between two episodes, the lab
+    remembers its last run, the chain that the next one may continue, and a hang that may be asked about.
+    """
 
     hosts: Hosts
     cluster: ClusterView
@@ -119,7 +124,6 @@ class Lab:
     origins: Callable[[], Sequence[Origin]] = tuple
     """Returns what the tasks of a twin's playbooks have done."""
     _site_map: SiteMap | None = None
-    _remedy: Remedy | None = None
     _last: Run | None = None
     _is_outdated: bool = False
     _chain: Chain | None = None
@@ -149,37 +153,20 @@ class Lab:
             if answer.get("objection")
         }
 
-    def run(
-        self,
-        name: str,
-        scenario: ScenarioData,
-        plant: bool,
-        most: int = 1,
-        exploring: bool = False,
-        heal_from_s: float | None = None,
-        watches: Watch = "",
-        site_map: SiteMap | None = None,
-        remedy: Remedy | None = None,
-    ) -> tuple[Outcome, Path]:
-        """Return the outcome of an episode, and its records until the next one; raises LabUnusable.
-
-        If `most` is above 1, the episode continues the open chain, or starts one of so many episodes.
-        The `site_map` helps to explain a failure. A `remedy` is applied after the reset, and only in a copy.
-        """
-        if remedy and not self.is_copy:
-            raise LabUnusable("A remedy is tried only in a copy.", ExitStatus.TESTBED_FAILED)
-        self._site_map = site_map
-        self._remedy = remedy
-        own = {"exploring": exploring, "heal_from_s": heal_from_s, "watches": watches}
-        self.state = self.state.model_copy(update=own)
+    def run(self, job: Job) -> tuple[Outcome, Path]:
+        """Return the outcome of an episode, and its records until the next one; raises LabUnusable."""
+        if job.remedy and not self.is_copy:
+            raise LabUnusable("A fix is tried only in a copy.", ExitStatus.TESTBED_FAILED)
+        self._site_map = job.site_map
+        self.state = self.state.model_copy(update=job.options.model_dump())
         if self.guard and (objection := self.guard.objection()):
             reason = f"The attached site is not healthy, so it gets no further fault: {objection}"
             raise LabUnusable(printable(reason, 1000), ExitStatus.CLUSTER_NOT_HEALTHY)
-        outcome, folder = self._run(name, scenario, plant, most)
+        outcome, folder = self._run(job)
         if self.twin:
-            if self.twin.is_only_restored and self._was_not_ready():
+            if self.twin.is_only_restored and self._was_not_ready():  # the playbooks may still repair it
                 self.twin.distrust(outcome.reason)
-                outcome, folder = self._run(name, scenario, plant, most)
+                outcome, folder = self._run(job)
             self.twin.complete(outcome)
         return outcome, folder
 
@@ -189,50 +176,70 @@ class Lab:
         statuses = (ExitStatus.CLUSTER_NOT_HEALTHY, ExitStatus.VERDICT_UNKNOWN)
         return bool(refused and refused.status in statuses and not self.user.interrupted())
 
-    def _run(self, name: str, scenario: ScenarioData, plant: bool, most: int) -> tuple[Outcome, Path]:
-        chain, self._chain = self._chain, None
-        run = self._create(name, scenario)
-        most = most if can_be_chained(run.plan, self.cluster) else 1
-        if not (chain and most > 1 and chain.admits(run.plan)) or (self.twin and not self.twin.serves()):
-            chain = None
-        _follow(run, chain)
-        problems = self._reset(run, erase=not chain)
-        if problems and self._is_outdated and not chain:  # the reset may need the new role
-            problems = self._deploy_and_reset(run)
-        if self._remedy and not problems and (problem := self._apply(self._remedy, run)):
+    def _run(self, job: Job) -> tuple[Outcome, Path]:
+        """Prepare the system, carry out the plan, and judge the records."""
+        run = self._create(job.name, job.scenario)
+        most = job.chain if can_be_chained(run.plan, self.cluster) else 1
+        chain = self._take_chain(run.plan, most)
+        problems = self._prepare(run, chain)
+        if job.remedy and not problems and (problem := self._apply(job.remedy, run)):
             return Outcome(void=NO_REMEDY, reason=printable(problem, 300)), run.folder
         while not problems:
             try:
-                run = self._aim(run, name, scenario)
+                run = self._aim(run, job)
             except UnknownRole as error:
-                return Outcome(
-                    void=Doubt.NO_ROLE.value, reason=printable(error), follows=run.state.follows
-                ), run.folder
+                follows = run.state.follows
+                return Outcome(void=Doubt.NO_ROLE.value, reason=printable(error), follows=follows), run.folder
             if carry_out(run, self.hosts, self.user):
                 break
-            _follow(run, chain := None)
+            # A role has changed, and must be deployed first. That ends the chain.
+            chain = None
+            _follow(run, chain)
             problems = self._deploy_and_reset(run)
-        outcome = Outcome(void=UNHEALTHY, reason=printable(problems[0])) if problems else unstarted(run.state)
+        outcome = _not_started(run, problems, chain)
         results = None
         if outcome is None:
-            results, records = _judge(run, plant)
+            results, records = _judge(run, job.plant)
             outcome = self._outcome_of(run, results, records)
             self._chain = extended(chain, most, outcome, results, records)
-        elif chain:
-            outcome.reason = f"After {chain.last.scenario.name}, without a reset: {outcome.reason}"
+        self._finish(run, outcome, results)
+        return outcome, run.folder
+
+    def _take_chain(self, plan: Plan, most: int) -> Chain | None:
+        """Return the open chain if a plan may continue it. Only a judged episode opens it again."""
+        chain = self._chain
+        self._chain = None
+        if chain is None or most <= 1 or not chain.admits(plan):
+            return None
+        if self.twin and not self.twin.serves():
+            return None
+        return chain
+
+    def _prepare(self, run: Run, chain: Chain | None) -> list[str]:
+        """Reset the system, unless the run continues a chain; returns the problems."""
+        _follow(run, chain)
+        problems = self._reset(run, erase=not chain)
+        if problems and self._is_outdated and not chain:  # the reset may need the new role
+            return self._deploy_and_reset(run)
+        return problems
+
+    def _finish(self, run: Run, outcome: Outcome, results: Results | None) -> None:
         if self.guard:
             self.guard.note(outcome, results)
         outcome.follows = run.state.follows
-        self._hung = (run, outcome) if outcome.hung else None
-        if not outcome.hung:
+        if outcome.hung:  # a second wait needs the parts of its records
+            self._hung = (run, outcome)
+        else:
+            self._hung = None
             run_folder.remove_parts(run.folder)
-        return outcome, run.folder
 
     def _outcome_of(self, run: Run, results: Results, records: RunRecords) -> Outcome:
         outcome = outcome_of(results, records)
         if outcome.failures and not self.user.interrupted():
             judged = (results, records)
-            outcome.diagnoses = diagnoses_of(outcome, run, self.hosts, judged, self._site_map, self.origins())
+            outcome.explanations.diagnoses = diagnoses_of(
+                outcome, run, self.hosts, judged, self._site_map, self.origins()
+            )
         return outcome
 
     def _apply(self, remedy: Remedy, run: Run) -> str:
@@ -247,14 +254,14 @@ class Lab:
             return f"its tasks have {outcome.status}. {outcome.problem}".strip()
         return f"its tasks did not reach {left_out[0]}" if left_out else ""
 
-    def _aim(self, run: Run, name: str, scenario: ScenarioData) -> Run:
+    def _aim(self, run: Run, job: Job) -> Run:
         """Return the run with a plan for the present holders and roles; raises UnknownRole."""
         if not needs_aiming(run.plan):
             return run
         cluster = aimed_cluster(self.cluster, self.hosts, run.plan)
         # If a node without the fault's unit has the address, the plan stays, and the judge reports that.
         with contextlib.suppress(InputError):
-            plan = compile_plan(name, parse_model(Scenario, scenario, name), cluster)
+            plan = compile_plan(job.name, parse_model(Scenario, job.scenario, job.name), cluster)
             write_text(run.folder / "plan.json", plan_text(plan))
         self._last = Run(run.folder)
         return self._last
@@ -337,6 +344,14 @@ def _follow(run: Run, chain: Chain | None) -> None:
     with run.editing() as state:
         state.follows = chain.last.scenario.name if chain else ""
         state.since_wall_ns = chain.judged_until_ns if chain else {}
+
+
+def _not_started(run: Run, problems: Sequence[str], chain: Chain | None) -> Outcome | None:
+    """Return the outcome of an episode whose reset had problems, or that was refused; None if it started."""
+    outcome = Outcome(void=UNHEALTHY, reason=printable(problems[0])) if problems else unstarted(run.state)
+    if outcome and chain:
+        outcome.reason = f"After {chain.last.scenario.name}, without a reset: {outcome.reason}"
+    return outcome
 
 
 def _ask_for_objection(plan: Plan, _run: Run, host: Host) -> Answer:

@@ -20,8 +20,8 @@ from ...module_utils.record_format import CAMPAIGN_FORMAT
 from ..inputs.printable import printable
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, problems_of
+from ..records.kind import Kind
 from ..records.run_records import write_text
-from ..strategy.outcome import title_of
 from ..system.systems import read_system
 from .episode import scenario_text
 from .finding_secrets import with_secret_variables
@@ -60,7 +60,7 @@ def write_finding(finding: Certificate, summary: Summary, folder: Path, findings
     finding.secrets = cleaned.advice
     rate = finding.rate
     about = {
-        "name": printable(f"{scenario['system']}: {title_of(finding.kind)}", 100),
+        "name": printable(f"{scenario['system']}: {Kind.read(finding.kind).title}", 100),
         "description": f"Failed in {rate_words(rate)} with {plan_words(finding)}.",
         "finding": {
             "format": CAMPAIGN_FORMAT,

@@ -20,7 +20,7 @@ UNKNOWN_NEEDS = "Which faults this needs is not known"
 def rate_words(tally: Tally) -> str:
     """Return a tally such as `17 of 20 runs (62 to 97 %)`."""
     low, high = tally.interval
-    void = f", {tally.void} more void" if tally.void else ""
+    void = f", {tally.void} more inconclusive" if tally.void else ""
     return f"{tally.failed} of {counted(tally.runs, 'run')} ({100 * low:.0f} to {100 * high:.0f} %){void}"
 
 
@@ -48,6 +48,8 @@ def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
     if (leads := finding.leads) and leads.is_clear:
         without = ", which lack a fault" * (not leads.is_same_plan)
         yield "lead", f'"{leads.lines[0].template}" {leads.words(leads.lines[0])}{without}'
+    if not finding.is_of_check:
+        yield "kind", finding.failure.slug
     yield from (("secret", line) for line in finding.secrets)
     if not finding.records:
         yield "run it", f"testbed reset {summary.inventory}".strip()
@@ -144,11 +146,10 @@ def _timer_rows(finding: Certificate) -> Iterator[Row]:
 
 def finding_text(finding: Certificate, summary: Summary, folder: str) -> str:
     """Return a finding as lines of text."""
-    separator = "\n  " if finding.is_of_check else ": "
     table = finding.found_rows.lines() if finding.found_rows else []
     found = [("" if place else "found", line) for place, line in enumerate(table)]
     lines = (f"  {label:<10}{text}" for label, text in (*found, *rows(finding, summary, folder)))
-    head = f"✗ {problem_title(finding)}" if summary.is_grid else f"{finding.title}{separator}{_what(finding)}"
+    head = f"✗ {problem_title(finding)}" if summary.is_grid else f"{finding.title}\n  {_what(finding)}"
     return "\n".join([head, *lines])
 
 

@@ -10,16 +10,18 @@ from pathlib import Path
 
 from ...module_utils.words import counted
 from ..diagnosis.diagnosis import Remedy, TriedFix
-from ..strategy.campaign import Campaign
 from ..strategy.grid.cell_progress import MAX_VOID_RUNS, cell_records_name
 from ..strategy.grid.cell_words import cell_text
+from ..strategy.grid.columns import all_columns
+from ..strategy.grid_campaign import GridCampaign
 from ..strategy.outcome import Outcome
 from ..strategy.trial import Episode
-from .labs import Job
+from .grid_tables import cell_name
+from .job import Job
 from .live import Live
 from .summary import Certificate
 
-RUNS_TO_HOLD = 2
+RUNS_TO_PASS = 2
 NO_COPY = "that needs a copy of the twin beside it"
 RUN_S = 60.0
 """About how long one run keeps a lab busy, with its reset and its tasks."""
@@ -27,31 +29,31 @@ RUN_S = 60.0
 
 @dataclass
 class _Trial:
-    """The runs of one `finding`'s cell with its `remedy`; each repeats the plan of the `broken` episode."""
+    """The runs of one `finding`'s cell with its `remedy`; each repeats the plan of the `failing` episode."""
 
     finding: Certificate
     remedy: Remedy
-    broken: Episode
-    held: list[Episode] = field(default_factory=list)
+    failing: Episode
+    passed: list[Episode] = field(default_factory=list)
     failed: list[Episode] = field(default_factory=list)
     void: list[str] = field(default_factory=list)
     """The reason of each void run."""
 
     @property
     def missing_runs(self) -> int:
-        """How many more runs it needs, if they hold."""
+        """How many more runs it needs, if they pass."""
         is_over = self.failed or len(self.void) >= MAX_VOID_RUNS
-        return 0 if is_over else RUNS_TO_HOLD - len(self.held)
+        return 0 if is_over else RUNS_TO_PASS - len(self.passed)
 
 
 class FixTrials:
     """The work that follows a grid: one cell of each finding runs with its remedy, each time from a reset.
 
-    Only a finding that has broken twice from a reset gets a trial. A single failure ends that, as a remedy
-    must hold every time.
+    Only a finding that has failed twice from a reset gets a trial. A single failure ends that, as a remedy
+    must pass every time.
     """
 
-    def __init__(self, campaign: Campaign, findings: Sequence[Certificate], live: Live):
+    def __init__(self, campaign: GridCampaign, findings: Sequence[Certificate], live: Live):
         self._campaign = campaign
         self._live = live
         self._trials = list(_trials_of(campaign, findings))
@@ -70,20 +72,20 @@ class FixTrials:
         for trial in sorted(self._trials, key=running_runs):
             if running_runs(trial) < trial.missing_runs:
                 self._jobs += 1
-                scenario = self._campaign.scenario(trial.broken)
+                scenario = self._campaign.scenario(trial.failing)
                 return Job(f"fix-{self._jobs}", scenario, trial, remedy=trial.remedy)
         return None
 
     def record(self, job: Job, outcome: Outcome, records: Path | None) -> None:
         """Count a run."""
         trial: _Trial = job.about
-        episode = trial.broken.model_copy(update={"outcome": outcome})
+        episode = trial.failing.model_copy(update={"outcome": outcome})
         if not all(self._campaign.accepting.covers(kind, episode.plan) for kind in outcome.failures):
             trial.failed.append(episode)
-        elif outcome.void or outcome.began_in_outage:
+        elif outcome.void or outcome.site.began_in_outage:
             trial.void.append(outcome.reason or "the site was already down")
         else:
-            trial.held.append(episode)
+            trial.passed.append(episode)
 
     def show(self, labs: int) -> None:
         """Show how many remedies are still being tried."""
@@ -94,22 +96,25 @@ class FixTrials:
         """Give each finding the result of its trial; `obstacle` says why one has not come to its end."""
         space = self._campaign.space
         for trial in self._trials:
-            fix = TriedFix(cell=" and ".join(self._campaign.cells_of(trial.broken.plan)))
+            cells = self._campaign.cells_of(trial.failing.plan)
+            column = all_columns()[cells[0].fault]
+            fix = TriedFix(cell=" and ".join(map(cell_name, cells)))
             if trial.failed:
                 fix.has_broken = True
-                fix.text = cell_text(trial.failed[0], space, trial.failed)
-            elif len(trial.held) >= RUNS_TO_HOLD:
+                fix.text = cell_text(trial.failed[0], trial.failed, column, space)
+            elif len(trial.passed) >= RUNS_TO_PASS:
                 fix.has_held = True
-                fix.text = cell_text(trial.held[0], space, trial.held)
+                fix.text = cell_text(trial.passed[0], trial.passed, column, space)
             else:
                 fix.obstacle = obstacle if trial.missing_runs else trial.void[-1]
             trial.finding.fix = fix
 
 
-def _trials_of(campaign: Campaign, findings: Sequence[Certificate]) -> Iterator[_Trial]:
+def _trials_of(campaign: GridCampaign, findings: Sequence[Certificate]) -> Iterator[_Trial]:
     confirmed = (found for found in campaign.cell_findings.findings if found.is_confirmed)
     episodes = {cell_records_name(found.episode): found.episode for found in confirmed}
     for finding in findings:
         remedy = finding.diagnosis.remedy if finding.diagnosis else None
-        if remedy and finding.cells and finding.rate.failed and finding.records in episodes:
-            yield _Trial(finding, remedy, episodes[finding.records])
+        episode = episodes.get(finding.records)
+        if remedy and finding.rate.failed and episode and campaign.cells_of(episode.plan):
+            yield _Trial(finding, remedy, episode)

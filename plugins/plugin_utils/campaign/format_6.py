@@ -6,12 +6,12 @@ from __future__ import annotations
 
 import re
 
-from ..records.judgement import CHECK
+from ..records.kind import Kind
 
 
 def headline_and_output(kind: str, sentence: str) -> tuple[str, str]:
     """Return the first sentence of a finding's text, and what its check has found."""
-    if kind.startswith(CHECK):
+    if Kind.read(kind).is_of_check:
         headline, _label, output = sentence.partition(" It found: ")
         return headline, output
     return re.split(r"(?<=\.) ", sentence, maxsplit=1)[0], ""

@@ -13,6 +13,7 @@ from ...module_utils.linux.files import Lines
 from ...module_utils.record_format import CAMPAIGN_FORMAT, UnknownFormat, require_known_format
 from ..inputs.validation import InputError
 from ..strategy.campaign import Campaign
+from ..strategy.findings.finding import Finding
 from ..strategy.grid.cell_progress import cell_records_name
 from ..strategy.trial import Episode
 from . import format_2
@@ -47,16 +48,23 @@ def prepare(folder: Path) -> None:
 
 
 def store(
-    folder: Path, campaign: Campaign, episode: Episode, records: Path | None, kept: Collection[str] = ()
+    folder: Path,
+    campaign: Campaign,
+    episode: Episode,
+    records: Path | None,
+    kept: Collection[str] = (),
+    findings: Collection[Finding] = (),
 ) -> None:
     """Store an episode that the campaign has taken, and remove the records that are not wanted or `kept`.
 
-    A kill leaves no line without its records.
+    The candidates of the `findings` that a search works on are wanted too. A kill leaves no line without its
+    records.
     """
-    outcome, wanted = episode.outcome, {*_wanted_records(campaign), *kept}
+    outcome = episode.outcome
+    wanted = {*_wanted_records(campaign, findings), *kept}
     names = {records_name(kind, episode.plan) for kind in (*outcome.failures, *outcome.also)}
     names |= {hang_records_name(episode.plan)} if outcome.hung else set()
-    proved = (finding for finding in campaign.findings if finding.is_first_proof(episode))
+    proved = (finding for finding in findings if finding.is_first_proof(episode))
     outdated = {records_name(finding.kind, episode.plan) for finding in proved}
     for name in wanted & {*names, cell_records_name(episode), void_records_name(outcome.void)}:
         target = folder / RECORDS / name
@@ -77,12 +85,11 @@ def void_records_name(cause: str) -> str:
     return f"void-{slug(cause)}"
 
 
-def _wanted_records(campaign: Campaign) -> Iterator[str]:
+def _wanted_records(campaign: Campaign, findings: Collection[Finding]) -> Iterator[str]:
     """Yield the names for one run of each void cause, open hang, cell, and candidate of a finding."""
     yield from map(void_records_name, campaign.totals.void)
     yield from map(hang_records_name, campaign.hangs.open)
     yield from map(cell_records_name, [*campaign.grid.shown, *campaign.calls.shown])
-    yield from (cell_records_name(finding.episode) for finding in campaign.cell_findings.findings)
-    for finding in campaign.findings:
+    for finding in findings:
         for plan in finding.candidates:
             yield records_name(finding.kind, plan)

@@ -5,17 +5,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from multiprocessing.connection import wait
 from pathlib import Path
-from typing import Any, Protocol
+from typing import Protocol
 
-from ..diagnosis.diagnosis import Remedy
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
-from ..records.site_map import SiteMap, Watch
 from ..strategy.outcome import CRASHED, REDEPLOYED, REFUSED, UNHEALTHY, Outcome
-from .episode import CopyLeft, LabUnusable, ScenarioData
+from .episode import CopyLeft, LabUnusable
+from .job import Job, ScenarioData
 from .lab_process import LabCrashed, LabProcess, OpenLab
 from .room import Room
 
@@ -27,29 +26,6 @@ BROKEN = {
 MOST_BROKEN = 3
 MAX_REPLACED_COPIES = 3
 CANNOT_CARRY = "This machine cannot carry even one lab"
-
-
-@dataclass(frozen=True)
-class Job:
-    """An episode to run; `about` is the work's own."""
-
-    name: str
-    scenario: ScenarioData
-    about: Any
-    plant: bool = False
-    chain: int = 1
-    """The most episodes between two resets. Above 1, it continues its lab's chain if that is open."""
-    exploring: bool = False
-    """Whether its faults may come late or in another order."""
-    heal_from_s: float | None = None
-    """From this second on, its last fault ends as soon as the site serves again."""
-    watches: Watch = ""
-    runs_alone: bool = False
-    """Whether all other labs must be idle meanwhile."""
-    runs_playbooks: bool = False
-    site_map: SiteMap | None = None
-    """What a run without a fault has shown; it helps to explain a failure."""
-    remedy: Remedy | None = None
 
 
 class Work(Protocol):
@@ -90,8 +66,7 @@ class _Slot:
     def start(self, job: Job) -> None:
         self.job = job
         self.has_company = False
-        how = (job.plant, job.chain, job.exploring, job.heal_from_s, job.watches, job.site_map, job.remedy)
-        self.process.call("run", job.name, job.scenario, *how)
+        self.process.call("run", replace(job, about=None))
 
 
 class Labs:
@@ -186,7 +161,7 @@ class Labs:
         return any(slot.hung for slot in self._slots.values())
 
     def _is_alone(self) -> bool:
-        return any(job.runs_alone for job in self._running())
+        return any(job.options.runs_alone for job in self._running())
 
     def _is_paused(self) -> bool:
         return self._is_resting() or self._is_alone()
@@ -199,7 +174,7 @@ class Labs:
                 and not self._is_paused()
                 and (job := work.next_job(self._running(), slot.needs_reset))
             ):
-                if job.runs_alone:
+                if job.options.runs_alone:
                     self._waiting = job
                 else:
                     slot.start(job)
@@ -266,15 +241,17 @@ class Labs:
             slot.needs_reset = job.chain == 1 or job.runs_playbooks or bool(outcome.failures or outcome.void)
             if REDEPLOYED in outcome.remarks:
                 self._warn_once(REDEPLOYED, f" in lab {number}, as {outcome.remarks[REDEPLOYED]}")
-            if outcome.starvation and not slot.has_company:  # else fewer labs may be enough
-                self._warn_once(CANNOT_CARRY, f", so failures may stay undecided. {outcome.starvation}")
+            if outcome.machine.starvation and not slot.has_company:  # else fewer labs may be enough
+                self._warn_once(
+                    CANNOT_CARRY, f", so some runs may be inconclusive. {outcome.machine.starvation}"
+                )
             if outcome.void not in BROKEN:
                 slot.broken = 0
             elif not outcome.follows:  # else a reset may still help
                 slot.broken += 1
             if slot.broken >= MOST_BROKEN:
                 raise LabUnusable(
-                    f"{MOST_BROKEN} episodes in a row were void: {outcome.reason}", BROKEN[outcome.void]
+                    f"{MOST_BROKEN} runs in a row were inconclusive: {outcome.reason}", BROKEN[outcome.void]
                 )
 
     def _warn_once(self, topic: str, rest: str) -> None:

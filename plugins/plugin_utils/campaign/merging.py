@@ -22,9 +22,9 @@ from ..strategy.totals import Totals
 from .beginning import differences
 from .certificates import simplest_of_each_cause
 from .publish import about_finding, publish, report_episode
+from .search_words import void_sentence
 from .shard import Shard, find_shards, read_shard
 from .summary import LONGEST_TEXT, MOST_ITEMS, RECORDS, Inherited, Summary
-from .words import void_sentence
 
 # The records of a shard may be made so that their report never ends.
 RENDERING_S, RENDERING_BYTES = 120.0, 4 << 30

@@ -23,8 +23,7 @@ from ..report.map_drawing import BOX_HEIGHT, BOX_WIDTH, draw_map
 from ..report.markdown import MARKS, bullets, plain, rows_table, table, with_code, write_summary
 from ..report.page import AboutFinding, environment, write_report
 from ..report.words import VERDICT_WORDS, took
-from ..strategy.outcome import title_of
-from . import finding_words, grid_words, words
+from . import finding_words, grid_tables, grid_words, search_words, words
 from .cause_words import FIXES, diagnosis_rows, offered_remedy, problem_title
 from .finding_file import write_finding
 from .summary import RECORDS, Certificate, Summary, slug
@@ -58,7 +57,7 @@ def publish(
 
 
 def _write_fixes(summary: Summary, folder: Path) -> None:
-    """Write the tasks of each remedy that has held, and of no other."""
+    """Write the tasks of each remedy that has passed, and of no other."""
     shutil.rmtree(folder, ignore_errors=True)
     for remedy in filter(None, map(offered_remedy, summary.findings)):
         folder.mkdir(exist_ok=True)
@@ -70,7 +69,7 @@ def _rows_of(finding: Certificate, records: Path) -> FoundRows | None:
     if not finding.is_of_check:
         return None
     try:
-        found = found_rows(Results.read(records), Plan.read(records)).get(title_of(finding.kind))
+        found = found_rows(Results.read(records), Plan.read(records)).get(finding.failure.name)
     except (InputError, OSError, ValueError, RecursionError):  # the finding still has them as one line
         return None
     return found.first() if found else None
@@ -90,7 +89,7 @@ def about_finding(records: Path, summary: Summary) -> AboutFinding | None:
             *finding_words.proof_rows(finding, summary),
         ]
         headline = finding_words.finding_headline(finding)
-        return AboutFinding(finding.kind, title_of(finding.kind), headline, rows, finding.leads)
+        return AboutFinding(finding.failure, headline, rows, finding.leads)
     return None
 
 
@@ -109,7 +108,8 @@ def page(summary: Summary, folder: Path) -> str:
     template = environment().get_template("campaign.html.j2")
     return template.render(
         summary=summary, folder=os.path.relpath(folder), reports=reports, words=words, slug=slug, took=took,
-        verdict=VERDICT_WORDS[summary.verdict], grid_words=grid_words,
+        verdict=VERDICT_WORDS[summary.verdict], grid_words=grid_words, grid_tables=grid_tables,
+        search_words=search_words,
         finding_words=finding_words, records_folder=RECORDS, problem_title=problem_title,
         fix_texts=_fix_texts(summary),
         drawing=draw_map(summary.site_map) if summary.site_map else None, box_size=(BOX_WIDTH, BOX_HEIGHT),
@@ -117,7 +117,7 @@ def page(summary: Summary, folder: Path) -> str:
 
 
 def _fix_texts(summary: Summary) -> dict[str, str]:
-    """Return the tasks of each remedy that has held, by the name of its finding."""
+    """Return the tasks of each remedy that has passed, by the name of its finding."""
     remedies = {finding.name: offered_remedy(finding) for finding in summary.findings}
     return {name: tasks_text(remedy) for name, remedy in remedies.items() if remedy}
 
@@ -150,10 +150,11 @@ def _paragraphs(summary: Summary, folder: str) -> Iterator[str]:
     if summary.is_grid:
         yield from _finding_paragraphs(summary, folder)
     if summary.grid.cells:
-        yield f"### {plain(grid_words.title(summary))}"
-        for head, *rows in map(grid_words.text_rows, grid_words.tables(summary.grid)):
+        yield f"### {plain(grid_tables.title(summary))}"
+        for head, *rows in map(grid_tables.text_rows, grid_tables.tables(summary.grid)):
             yield table([plain(column) for column in head], rows)
-        yield bullets([*grid_words.legend(summary.grid), *grid_words.explanations(summary.grid)])
+        yield bullets(list(grid_tables.legend(summary.grid)))
+        yield bullets([*grid_tables.marks(summary.grid), *grid_tables.explanations(summary.grid)])
     yield bullets([*words.progress(summary), *words.remarks(summary), *words.notes(summary)])
     if excuses := words.excuses(summary):
         yield f"<details><summary>{excuses[0]}</summary>\n\n{bullets(excuses[1:])}\n\n</details>"

@@ -53,7 +53,7 @@ class RecoveryGuard:
         nodes = [self._hosts.by_name[name] for name in self._cluster.nodes]
         for address, holders in ask_holders(nodes, set(self._cluster.floating_addresses)).items():
             if len(holders) != 1:
-                return f"{address} is held by {' and '.join(holders) or 'no host'}"
+                return f"{address} is on {' and '.join(holders) or 'no host'}"
         return try_loads(loads_of(self._cluster), self._hosts, self._agent)
 
 

@@ -19,7 +19,7 @@ from ..inputs.fields import share
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError
 from ..plan.compiler import compile_plan
-from ..records.judgement import CHECK, LOG_ERROR, log_error_kind
+from ..records.kind import Kind, Source, log_error_key
 from ..records.plan import Plan
 from ..records.run_records import write_text
 from ..report import junit
@@ -28,9 +28,9 @@ from ..scenario.scenario import load_scenario
 from ..strategy.findings.nearby_plans import nearby_plans
 from ..strategy.findings.regression import Regression
 from ..strategy.findings.statistics import Tally, runs_to_see
-from ..strategy.outcome import Outcome, title_of
+from ..strategy.outcome import Outcome
 from .beginning import require_reset
-from .labs import Job
+from .job import Job
 from .live import Live
 from .publish import report_episode
 from .summary import RECORDS, slug
@@ -66,22 +66,22 @@ def choose(
         )
     for each in chosen:
         plan = Plan.model_validate(compile_plan(each.name, each.parsed, cluster))
-        each.missing_check = missing_check(each.kind, plan)
+        each.missing_check = missing_check(Kind.read(each.kind), plan)
         require_reset(each.parsed.system, cluster)
         each.add_versions(nearby_plans(each.data, cluster))
     return chosen, [each.name for each in every if each not in chosen]
 
 
-def missing_check(kind: str, plan: Plan) -> str:
+def missing_check(kind: Kind, plan: Plan) -> str:
     """Return the check or the pattern that a finding needs, if a plan does not have it; else nothing. Pure.
 
     Only runs can tell whether an assertion, a test command or a test of the user's is still there.
     """
-    if kind.startswith(CHECK) and not (plan.checks.assertions or plan.checks.verify.paths):
-        names = [CHECK + check.name for check in plan.checks.named if check.rule != SOMETIMES]
-        return "" if kind in names else f'the check "{title_of(kind)}"'
-    if kind.startswith(LOG_ERROR) and kind not in (log_error_kind(pattern) for pattern in plan.logs.errors):
-        return f"{quoted(kind.removeprefix(LOG_ERROR).strip())} under log_errors"
+    if kind.is_of_check and not (plan.checks.assertions or plan.checks.verify.paths):
+        names = [check.name for check in plan.checks.named if check.rule != SOMETIMES]
+        return "" if kind.name in names else f'the check "{kind.name}"'
+    if kind.source == Source.LOG and kind.key not in map(log_error_key, plan.logs.errors):
+        return f"{quoted(kind.name.strip())} under log_errors"
     return ""
 
 

@@ -20,6 +20,7 @@ from ..records.run_state import RunState
 from ..strategy.campaign import Campaign
 from ..strategy.fault_plan import FaultPlan
 from ..strategy.fitting import fits
+from ..strategy.search_campaign import SearchCampaign
 from ..strategy.space import Space
 from . import journal
 from .beginning import differences
@@ -79,20 +80,26 @@ def resumed(
 
 def restore(campaign: Campaign, inherited: Inherited, folder: Path) -> list[StoredEpisode]:
     """Bring a new campaign to the state stored in a folder, and return the episodes; raises InputError."""
-    stored, space = journal.read_episodes(folder), campaign.space
-    by_number = {each.number: each for each in stored[: inherited.episodes]}
-    for each in by_number.values():
-        campaign.skip(each.number, each.round)
-    for each in stored[inherited.episodes :]:
+    stored = journal.read_episodes(folder)
+    for episode in stored[: inherited.episodes]:
+        campaign.skip(episode.number, episode.round)
+    for episode in stored[inherited.episodes :]:
         try:
-            campaign.record(each.episode(space))
+            campaign.record(episode.episode(campaign.space))
         except (LookupError, ValidationError):
-            problem = f"episode {each.number} does not fit this search; search again without --resume"
+            problem = f"episode {episode.number} does not fit this search; search again without --resume"
             raise InputError([f"{folder / journal.EPISODES}: {problem}"]) from None
-    unfinished = (each for each in inherited.findings if not each.is_done)
-    plans = {each.kind: _plan_of(each, folder, by_number, space) for each in unfinished}
-    campaign.inherited.retry({kind: plan for kind, plan in plans.items() if plan})
     return stored
+
+
+def retry_unfinished(campaign: SearchCampaign, inherited: Inherited, folder: Path) -> None:
+    """Give a search the plans of the findings that another release has not finished."""
+    unfinished = [finding for finding in inherited.findings if not finding.is_done]
+    if not unfinished:
+        return
+    by_number = {episode.number: episode for episode in journal.read_episodes(folder)[: inherited.episodes]}
+    plans = {finding.kind: _plan_of(finding, folder, by_number, campaign.space) for finding in unfinished}
+    campaign.inherited.retry({kind: plan for kind, plan in plans.items() if plan})
 
 
 def _plan_of(

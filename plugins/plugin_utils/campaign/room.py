@@ -103,10 +103,10 @@ class TwinRoom:
 
     def note(self, outcome: Outcome) -> None:
         """Take a lab away after a starved episode, and give one back after two rounds without any."""
-        if not self._shares and outcome.cold_start and outcome.cold_start.problem:
+        if not self._shares and outcome.site.cold_start and outcome.site.cold_start.problem:
             self.most = min(self.most, self._most_deployed)
-        self._shares.append(outcome.lab_share)
-        if outcome.starvation:
+        self._shares.append(outcome.machine.lab_share)
+        if outcome.machine.starvation:
             self._limit = max(self._carried - 1, 1)
             self._calm_episodes = 0
             return

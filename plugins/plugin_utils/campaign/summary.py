@@ -20,7 +20,7 @@ from ..diagnosis.diagnosis import Diagnosis, TriedFix
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..inputs.validation import InputError, problems_of
-from ..records.judgement import CHECK
+from ..records.kind import Kind
 from ..records.results import Verdict
 from ..records.run_records import write_json
 from ..records.site_map import SiteMap
@@ -35,7 +35,6 @@ from ..strategy.grid.grid_results import CellResult, GridResults
 from ..strategy.grid.selection import Selection
 from ..strategy.hangs import Hang
 from ..strategy.limits import Amount, Count
-from ..strategy.outcome import as_failure, finding_name, title_of
 from ..strategy.set_aside import Accepted, Suspect
 from ..strategy.sweep.sweep_results import SweepResults
 from ..strategy.timing import Timing
@@ -83,7 +82,7 @@ def checksum(value: object) -> str:
 
 def records_name(kind: str, plan: FaultPlan) -> str:
     """Return the name of the folder with one run in which a plan showed a failure."""
-    return f"{slug(title_of(kind))}-{checksum([VERSION, kind, plan])}"
+    return f"{slug(Kind.read(kind).standard_name)}-{checksum([VERSION, kind, plan])}"
 
 
 def hang_records_name(plan: FaultPlan) -> str:
@@ -164,22 +163,26 @@ class Certificate(BaseModel):
         return self
 
     @property
+    def failure(self) -> Kind:
+        """Its `kind` as a record."""
+        return Kind.read(self.kind)
+
+    @property
     def name(self) -> str:
         """Its kind as a part of a file's name. A further finding of a kind adds its cause."""
         if not self.is_further:
-            return finding_name(self.kind)
-        return f"{finding_name(self.kind)}-{slug(self._cause_words)}"
+            return self.failure.slug
+        return f"{self.failure.slug}-{slug(self._cause_words)}"
 
     @property
     def is_of_check(self) -> bool:
         """Whether it violates a named check."""
-        return self.kind.startswith(CHECK)
+        return self.failure.is_of_check
 
     @property
     def title(self) -> str:
-        """Its name for a reader, such as `data-loss` or `violated: every order is charged`."""
-        title = as_failure(self.kind, self.name)
-        return f"{title} ({self._cause_words})" if self.is_of_check and self.is_further else title
+        """What is wrong, as a sentence. A further finding of a kind adds its cause."""
+        return f"{self.failure.title} ({self._cause_words})" if self.is_further else self.failure.title
 
     @property
     def named_cause(self) -> str:
@@ -285,6 +288,11 @@ class Summary(BaseModel):
     def is_grid(self) -> bool:
         """Whether it tries every cell, and nothing else."""
         return self.command == "grid"
+
+    @property
+    def shard(self) -> tuple[int, int]:
+        """`(k, n)` if it is the k-th of n shards."""
+        return self.shards[0], self.of_shards
 
     @property
     def untried(self) -> list[str]:

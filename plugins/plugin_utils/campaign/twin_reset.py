@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Any, Protocol
 
 from ..inputs.printable import printable
-from ..strategy.grid.cold_start import ColdStart
 from ..strategy.grid.grid_results import FAILURES_TO_BREAK
+from ..strategy.grid.resets import ColdStart
 from ..strategy.outcome import LONGEST_SENTENCE, REDEPLOYED, Outcome
 from ..twin.deployed_state import Lack
 from ..twin.restoring import NOT_HEALTHY
@@ -168,7 +168,7 @@ class TwinReset:
         """Add what the resets have shown to the outcome of the episode that has just ended."""
         if self.why_redeployed:
             outcome.remarks[REDEPLOYED] = self.why_redeployed
-        outcome.cold_start = self._cold_start
+        outcome.site.cold_start = self._cold_start
         self.why_redeployed = ""
         self._cold_start = None
         self.is_only_restored = False

@@ -59,7 +59,7 @@ class Attach(Repository):
     For example `[db, lb/haproxy]`.
     """
     long_faults: bool = False
-    """Lets `testbed grid` [hold a fault](outages.md#repeats) for up to 2 min while the site is down."""
+    """Lets `testbed grid` [extend a fault](outages.md#repeats) to up to 2 min while the site is down."""
     allow_writes: bool = False
     """Allows the testbed's own [workloads](workloads.md) and Locust. What they write stays."""
 

@@ -67,9 +67,7 @@ class Terms:
                 "called testbed_…, and removes only that."
             )
         if self.long_faults:
-            lines.append(
-                "A fault that takes the site down may be held for up to 2 min, to measure the outage."
-            )
+            lines.append("A fault that takes the site down may last for up to 2 min, to measure the outage.")
         if self.allow_writes:
             lines.append("The testbed's own workloads may write data, and leave it there.")
         return lines

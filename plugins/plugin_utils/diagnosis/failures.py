@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from ...module_utils.words import counted
-from ..judge.rules.command_load import LOAD_FAILS
 from ..records.judgement import (
+    LOAD_FAILS,
     LOST_WRITES,
     NOT_RESTARTED,
     NOT_WHOLE,
@@ -19,17 +19,13 @@ from ..records.judgement import (
     TWO_HOLDERS,
     Judgement,
 )
+from ..records.kind import Kind
 from . import places
 from .diagnosis import Diagnosis, Topic
 from .down_unit import DownUnit, end_words, never_came_back, stayed_down
 from .outages import diagnose_outage, hit_configuration
 from .remedies import REMEDIES
 from .scene import Scene
-
-TITLES = {
-    NOT_WHOLE: "A unit runs, but is not whole again",
-    PLAYBOOK_FAILED: "The playbooks fail when run again",
-}
 
 
 def diagnose(scene: Scene, kinds: Iterable[str]) -> dict[str, Diagnosis]:
@@ -52,9 +48,9 @@ def _of_failure(scene: Scene, kind: str, judgement: Judgement) -> Diagnosis | No
         return _of_two_holders(scene, judgement)
     if kind == LOST_WRITES:
         return _of_lost_writes(scene)
-    if kind in TITLES:
+    if kind in (NOT_WHOLE, PLAYBOOK_FAILED):
         log = scene.first_error(scene.units_on(*judgement.nodes)) if kind == NOT_WHOLE else ""
-        return Diagnosis(title=TITLES[kind], why=[scene.shortened(judgement.summary)], log=log)
+        return Diagnosis(title=Kind(kind).title, why=[scene.shortened(judgement.summary)], log=log)
     return None
 
 
@@ -113,7 +109,7 @@ def _of_two_holders(scene: Scene, judgement: Judgement) -> Diagnosis:
     if not is_from_the_start and (unit := _in_systemd(down)):
         return unit.model_copy(update={"why": [*unit.why[-1:], seen]})
     return Diagnosis(
-        title=f"Two hosts hold {address} at once",
+        title=f"Two hosts have {address} at once",
         cause=f"two holders of {address}",
         why=[
             seen,
@@ -142,7 +138,7 @@ def _of_lost_writes(scene: Scene) -> Diagnosis | None:
     if takeover and takeover.host:
         why.append(f"{scene.names(takeover.host)} took over after {takeover.after_s:.0f} s.")
     return Diagnosis(
-        title="Acknowledged writes are lost",
+        title=Kind(LOST_WRITES).title,
         why=why,
         where=hit_configuration(scene, fault) if fault else [],
         topic=Topic.LOST_WRITES,

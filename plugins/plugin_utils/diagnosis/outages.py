@@ -158,7 +158,7 @@ def _of_takeover(case: _Case, entrance: Flow, successor: Holding) -> Diagnosis |
     where = places.of_word(scene, successor.node, [successor.address])
     took = f"{host} took {successor.address} over after {successor.from_s - start_s:.1f} s"
     if successor.from_s < start_s:
-        took = f"{host} already held {successor.address} too"
+        took = f"{host} already had {successor.address} too"
     if not case.outage.is_cut_short:
         if successor.from_s - start_s < case.outage.length_s / 2:
             return None
@@ -187,7 +187,7 @@ def _about_successor(case: _Case, entrance: Flow, successor: Holding) -> str:
             return f"; before the fault, nothing listened on its port {entrance.port}"
     earlier = (one for one in case.scene.results.holdings if one.to_s < successor.from_s)
     if any((one.node, one.address) == (successor.node, successor.address) for one in earlier):
-        return "; it had already held and released that address earlier in this run"
+        return "; it had already taken and released that address earlier in this run"
     return ""
 
 

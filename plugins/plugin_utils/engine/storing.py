@@ -25,7 +25,7 @@ from .waiting import LOOK_S
 
 PATIENCE_S = 10.0
 """Seconds for which a store may refuse the first write."""
-NOT_WHOLE = "the site was not whole again"
+NOT_WHOLE = "the site had not fully recovered"
 
 
 def open_stores(run: Run, hosts: Hosts, user: User) -> bool:

@@ -17,6 +17,7 @@ from ..checkers.totals import total_of
 from ..records.anomaly_kinds import UNNAMED
 from ..records.history import Operation
 from ..records.judgement import Judgement, of_part
+from ..records.kind import Kind
 from ..records.ledger_entry import number
 from ..records.plan import Plan
 from ..records.plan_load import PlannedLoad
@@ -114,8 +115,8 @@ def judgement_of(check: JudgedCheck, is_one_of_several: bool = False) -> Judgeme
     """Return the judgement of a checker; of several checkers, each has kinds of failures of its own."""
     judgement = of_part(check, f"check {check.name}", subject=check.name)
     if check.verdict == "fail":
-        ending = f" of {check.name.removesuffix(SUFFIX)}" if is_one_of_several else ""
-        judgement.kinds = [kind + ending for kind in check.kinds or [UNNAMED]]
+        workload = check.name.removesuffix(SUFFIX) if is_one_of_several else ""
+        judgement.kinds = [Kind(name, workload=workload).key for name in check.kinds or [UNNAMED]]
     if check.anomalies:
         judgement.at_s = min(anomaly.at_s for anomaly in check.anomalies)
         judgement.summary = as_sentence(total_of(check))

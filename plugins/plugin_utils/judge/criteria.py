@@ -52,7 +52,7 @@ GENERAL: dict[str, Criterion] = {
         Criterion(
             "longest_outage",
             "Longest time in which over 10 % of the due requests failed or took over 1 s, unless `outage` "
-            "sets other limits. Unknown if a shorter one lasted until the heal.",
+            "sets other limits. Unknown if a shorter one lasted until its fault ended.",
             "s", "<=", measures.longest_outage,
         ),
         Criterion(
@@ -95,8 +95,8 @@ GENERAL: dict[str, Criterion] = {
         ),
         Criterion(
             "highest_rate",
-            "Highest rate at which the criterion of `find_limit` held, before it broke in two steps in a "
-            "row.",
+            "Highest rate at which the criterion of `find_limit` was met, before it was missed in two "
+            "steps in a row.",
             "ops/s", ">=", limit.highest_rate,
         ),
         Criterion(

@@ -110,9 +110,9 @@ def _outage_words(outage: Outage) -> str:
     elif outage.during:
         words += f", during fault {listed(outage.during)}"
     elif outage.after:
-        words += f", after the heal of fault {outage.after}"
+        words += f", after the end of fault {outage.after}"
     if outage.is_cut_short:
-        words += f", and lasted until {'the end of the load' if outage.until_end else 'the heal'}"
+        words += f", and lasted until {'the end of the load' if outage.until_end else 'the end of the fault'}"
     return f"{words}."
 
 

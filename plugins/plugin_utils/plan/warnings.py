@@ -43,7 +43,7 @@ def plan_warnings(plan: dict[str, Any], cluster: ClusterView) -> Iterator[str]:
     is_judged = any(criterion["name"] == LONGEST_OUTAGE for criterion in plan["criteria"])
     if allowed_s is not None and plan["faults"] and not is_judged:
         yield (
-            "The longest_outage of system.yml is for searches. To judge the outages of this run, "
+            "The longest_outage of system.yml is for grids and searches. To judge the outages of this run, "
             f"add `longest_outage: {as_duration(allowed_s)}` to its success_criteria."
         )
     options = {name for part in plan["load"] for client in part["clients"] for name in client["options"]}

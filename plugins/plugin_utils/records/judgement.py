@@ -10,8 +10,6 @@ from typing import Any, Literal
 
 from pydantic import BaseModel, Field
 
-from ..inputs.printable import printable
-
 Verdict = Literal["pass", "unknown", "fail"]
 GRAVEST_FIRST: tuple[Verdict, ...] = ("fail", "unknown", "pass")
 
@@ -26,10 +24,17 @@ NOT_WHOLE = "not whole"
 TWO_HOLDERS = "two holders"
 PLAYBOOK_FAILED = "playbook failed"
 RESTARTS_ALL = "restarts a whole tier"
-LOG_ERROR = "log error"
-"""The start of a kind, before the pattern that a line has matched."""
-CHECK = "check: "
-"""The start of a kind, before the name of the violated check."""
+NO_WRITES = "no writes"
+NO_READS = "no reads"
+STUCK_REPLICA = "stuck replica"
+REPLICA_DIFFERS = "replica differs"
+LOCKED_KEYS = "locked keys"
+REFUSES_WRITES = "refuses writes"
+LOAD_FAILS = "load fails"
+NEEDED_STEP = "needed its recovery_step"
+COLD_START = "cold start"
+MISSED_CRITERION = "missed criterion"
+"""The kind of any other failure: a finding's file may have been given further criteria."""
 
 
 class Doubt(StrEnum):
@@ -107,7 +112,7 @@ class Judgement(BaseModel):
     at_s: float | None = None
     count: int = 1
     kinds: list[str] = []
-    """What a search calls the failure, the gravest kind first."""
+    """The key of each `Kind` of its failure, the gravest first."""
     doubt: Doubt | None = None
     symptom: Symptom | None = None
     signal: str | None = None
@@ -125,11 +130,6 @@ class Judgement(BaseModel):
     def is_note(self) -> bool:
         """Whether a reader should know it, although it prevents no pass."""
         return self.verdict == "pass" and bool(self.summary)
-
-
-def log_error_kind(pattern: str) -> str:
-    """Return the kind of a failure in which a line has matched a pattern of `log_errors`."""
-    return printable(f"{LOG_ERROR} {pattern}", 2000)
 
 
 def gravest(verdicts: Iterable[Verdict]) -> Verdict:

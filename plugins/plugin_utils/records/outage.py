@@ -59,10 +59,14 @@ class Outage(BaseModel):
 
     def length_words(self, at_least: str) -> str:
         """Return the length; `at_least` marks that of an outage that was cut short."""
-        length = f"{_rounded_up(self.length_s):.1f} s"
-        if self.is_vague:
-            length = f"{self.least_s:.1f} to {length}"
+        length = seconds_words(self.proved_s, self.length_s)
         return f"{at_least} {length}" if self.is_cut_short else length
+
+
+def seconds_words(least_s: float, most_s: float) -> str:
+    """Return a length such as `3.3 s`, or `2.0 to 4.1 s` if its bounds are far apart."""
+    most = f"{_rounded_up(most_s):.1f} s"
+    return f"{_rounded_up(least_s):.1f} to {most}" if most_s - least_s >= VAGUE_S else most
 
 
 def _rounded_up(seconds: float) -> float:
@@ -85,12 +89,12 @@ class FaultCost(BaseModel):
 
     @property
     def words(self) -> str:
-        """The cost, such as `3.3 s, 165 requests failed; after the heal 1.0 s, 50 requests failed`."""
+        """The cost, such as `3.3 s, 165 requests failed; after the fault 1.0 s, 50 requests failed`."""
         words = _cost_words(self.during, self.failed)
         if self.after:
-            return f"{words}; after the heal {_cost_words(self.after, self.failed_after)}"
+            return f"{words}; after the fault {_cost_words(self.after, self.failed_after)}"
         if self.failed_after:  # the first outage may have gone on
-            return f"{words}; after the heal, {counted(self.failed_after, 'request')} failed"
+            return f"{words}; after the fault, {counted(self.failed_after, 'request')} failed"
         return words
 
 

@@ -13,8 +13,8 @@ from typing import Any, Literal
 
 from pydantic import BaseModel, ConfigDict
 
+from .run_options import RunOptions
 from .run_records import write_json
-from .site_map import Watch
 
 NAME = "run.json"
 
@@ -53,8 +53,8 @@ class AskedAgain(_Record):
     reason: str
 
 
-class RunState(_Record):
-    """The file has only the fields that were set."""
+class RunState(_Record, RunOptions):
+    """The file has only the fields that were set. Only an episode of a campaign has options."""
 
     format: int = 1
     run: str = ""
@@ -64,11 +64,6 @@ class RunState(_Record):
     provider: str = ""
     episode: bool = False
     """Whether the run is one of a campaign: it has no probes and metrics."""
-    exploring: bool = False
-    """Whether the episode only looks for failures, so that its faults may come late or in another order."""
-    heal_from_s: float | None = None
-    """From this second on, the episode's last fault ends as soon as the site serves again."""
-    watches: Watch = ""
     follows: str = ""
     """The episode before it in its chain; empty if it follows a reset."""
     since_wall_ns: dict[str, int] = {}

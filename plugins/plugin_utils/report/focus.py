@@ -13,6 +13,7 @@ from itertools import islice
 from ..inputs.secrets import text_without_secrets
 from ..records import judgement, verifications
 from ..records.history import Operation
+from ..records.kind import Kind, check_key, log_error_key
 from ..records.log_lines import journal_line
 from ..records.log_message import ERROR, INFO
 from ..records.results import Anomaly, NamedCheck, ProofOperation
@@ -68,9 +69,10 @@ class Focus:
 
 def focus_of(course: Course, kind: str = "") -> Focus:
     """Return the failure of a finding's kind, or else the gravest one of the run."""
-    results, name = course.results, kind.partition(" of ")[0]
+    results = course.results
+    name = Kind.read(kind).name
     violated = [one for one in results.named_checks if one.verdict == "fail"]
-    for check in (one for one in violated if judgement.CHECK + one.name == kind):
+    for check in (one for one in violated if check_key(one.name) == kind):
         return _of_check(course, check)
     troubles = dict(reversed(list(_troubles(course))))
     if kind not in troubles and results.anomalies:
@@ -108,7 +110,7 @@ def _troubles(course: Course) -> Iterator[tuple[str, Event]]:
         errors = (each for each in course.records.log_errors if re.search(pattern, each["text"]))
         lines = (journal_line(course.records.run, each["node"], each["text"]) for each in errors)
         if line := min(filter(None, islice(lines, 1000)), default=None):
-            yield f"{judgement.LOG_ERROR} {pattern}", Event.of(line)
+            yield log_error_key(pattern), Event.of(line)
 
 
 def _of_check(course: Course, check: NamedCheck) -> Focus:

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from ...module_utils.words import counted
 from ..inputs.printable import printable
 from ..inputs.secrets import text_without_secrets
-from ..records.judgement import CHECK
+from ..records.kind import check_key
 from ..records.plan import Plan
 from ..records.results import Results
 
@@ -80,7 +80,7 @@ def found_rows(results: Results, plan: Plan | None) -> dict[str, FoundRows]:
 def without_rows(reason: str, results: Results, plan: Plan | None) -> str:
     """Return one of a run's reasons without the rows that `found_rows` has."""
     for judgement in results.judgements:
-        is_its_check = judgement.kinds == [CHECK + judgement.subject] and judgement.reason == reason
+        is_its_check = judgement.kinds == [check_key(judgement.subject)] and judgement.reason == reason
         if is_its_check and judgement.subject in found_rows(results, plan):
             return judgement.summary
     return reason

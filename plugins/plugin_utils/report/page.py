@@ -23,7 +23,7 @@ from ..manual import UNKNOWN_GUIDE
 from ..plan.fault_words import lateness, swapped
 from ..records.columns import Columns, columns_of
 from ..records.earlier_results import earlier_verdicts
-from ..records.judgement import CHECK
+from ..records.kind import Kind
 from ..records.log_lines import Logs
 from ..records.log_message import LEVELS
 from ..records.plan import Plan
@@ -51,16 +51,10 @@ MAX_LEDGER_ROWS = 2000
 class AboutFinding(NamedTuple):
     """What a search adds to the page of a finding's run; `rows` are facts with their labels."""
 
-    kind: str
-    name: str
+    kind: Kind
     headline: str
     rows: list[tuple[str, str]]
     leads: Leads | None
-
-    @property
-    def is_of_check(self) -> bool:
-        """Whether its name is that of a violated check."""
-        return self.kind.startswith(CHECK)
 
 
 def write_report(
@@ -80,7 +74,7 @@ def write_report(
     results, explained = Results.read(folder), {}
     if records.plan and records.start_wall_ns and (results.verdict != "pass" or results.anomalies):
         explained = _explained(
-            folder, Course(records.plan, results, records), finding.kind if finding else ""
+            folder, Course(records.plan, results, records), finding.kind.key if finding else ""
         )
     scenario, notes = _scenario_text(folder), earlier_verdicts(folder)
     write_text(path, render(results, records, columns, scenario, notes, finding=finding, **explained))

@@ -57,7 +57,7 @@ def sentence(results: Results, plan: Plan | None) -> str:
         if failure.verdict == "fail" and failure.kinds == [NOT_RESTARTED] and not results.anomalies:
             return f"{short_name(failure.subject)} on {failure.nodes[0]} was not restarted{_in_run(faults)}."
         if failure.verdict == "fail" and failure.kinds == [TWO_HOLDERS] and not results.anomalies:
-            return f"{listed(failure.nodes)} both held {failure.subject}{_in_run(faults)}."
+            return f"{listed(failure.nodes)} both had {failure.subject}{_in_run(faults)}."
     if results.verdict == "unknown":
         return _inconclusive(results.reasons)
     if results.verdict == "fail":

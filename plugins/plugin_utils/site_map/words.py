@@ -17,7 +17,7 @@ from .roles import Kind, is_in, roles_of
 
 LOAD = "load"
 OUTSIDE = "outside"
-WAY = "The way of a request"
+REQUEST_PATH = "Request path"
 LINKS = "Connections that stay open"
 OTHERS = "Other calls"
 
@@ -41,7 +41,7 @@ def program_words(end: End) -> str:
 def section_of(flow: Flow) -> str:
     """Return the heading under which a flow is listed."""
     if flow.grows:
-        return WAY
+        return REQUEST_PATH
     return LINKS if flow.lasts else OTHERS
 
 
@@ -55,7 +55,7 @@ def flow_lines(site_map: SiteMap, names: Mapping[str, str]) -> dict[str, list[Li
     for (*shared, _callee, port), flows in by_callee.items():
         callers = frozenset(flow.caller.host for flow in flows)
         alike.setdefault((*shared, program_words(flows[0].callee), port, callers), []).extend(flows)
-    sections: dict[str, list[Line]] = {WAY: [], LINKS: [], OTHERS: []}
+    sections: dict[str, list[Line]] = {REQUEST_PATH: [], LINKS: [], OTHERS: []}
     for flows in alike.values():
         sections[section_of(flows[0])].append(_line(flows, names))
     return {heading: lines for heading, lines in sections.items() if lines}
@@ -131,6 +131,6 @@ def _answered_lines(
         parts += [f"listens on {', '.join(sorted(ports, key=_by_number))}"] if ports else []
         yield f"{group.name:<{width}}  {'; '.join(parts)}"
     for address, holders in site_map.holders.items():
-        yield f"{address} is held by {listed([names.get(host, host) for host in holders]) or 'no host'}."
+        yield f"{address} is on {listed([names.get(host, host) for host in holders]) or 'no host'}."
     if not site_map.has_load:
-        yield "Too few requests of the load succeeded to show their way; none are sent during a run."
+        yield "Too few requests of the load succeeded to show the request path; none are sent during a run."

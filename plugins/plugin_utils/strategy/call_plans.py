@@ -13,6 +13,7 @@ from .calls import CountedCall
 from .choices import cell_choices
 from .durations import needed_ms
 from .fault_plan import DrawnFault, FaultPlan
+from .grid.cell_id import Row
 from .space import Space
 
 MAX_ROWS = 200
@@ -34,9 +35,9 @@ class Call(NamedTuple):
     name: str
 
     @property
-    def words(self) -> str:
-        """The head of the call's row in the grid."""
-        return f"{self.caller} → {self.callee}: {self.name}"
+    def row(self) -> Row:
+        """The call's row in the grid."""
+        return Row(tier=self.caller, peer=self.callee, name=self.name)
 
 
 class CallCell(NamedTuple):

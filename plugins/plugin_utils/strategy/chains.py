@@ -9,7 +9,6 @@ import random
 from .fault_plan import FaultPlan, joined
 from .first_start import risks_first_start, without_sync
 from .fitting import fits
-from .grid.grid_results import MAX_CELLS
 from .loads import within_bytes
 from .space import Space
 from .trial import Episode
@@ -23,15 +22,17 @@ OPEN_CHAINS = 256
 """So many of the latest episodes may still be followed by another."""
 
 
-def draw_length(space: Space, episode: Episode) -> int:
-    """Return the most episodes of a chain that starts with this one; 1 if it needs resets around it."""
-    may_chain = episode.trial.searches and space.system in space.cluster.chaining
+def may_be_chained(space: Space, episode: Episode) -> bool:
+    """Return whether an episode can do without a reset before and after it."""
+    if not (episode.trial.searches and space.system in space.cluster.chaining):
+        return False
     tests_first_start = episode.trial.purpose == "single" and risks_first_start(episode.plan, space)
-    if not may_chain or tests_first_start or episode.needs_reset:
-        return 1
-    if space.profile.finishes_grid:  # it replays no chain
-        return MAX_CELLS
-    return random.Random(episode.seed).randint(2, MAX_EPISODES)
+    return not (tests_first_start or episode.options.needs_reset)
+
+
+def draw_length(space: Space, episode: Episode) -> int:
+    """Return the most episodes of a search's chain that starts with this one; 1 if it needs resets."""
+    return random.Random(episode.seed).randint(2, MAX_EPISODES) if may_be_chained(space, episode) else 1
 
 
 class Chains:

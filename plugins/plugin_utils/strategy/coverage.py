@@ -45,7 +45,7 @@ def _not_chosen(space: Space) -> Iterator[tuple[str, str]]:
     if reason := unswept(space.subject.search, space.profile):
         yield SWEEP, reason
     for name, action in space.cluster.actions.get(space.system, {}).items():
-        if "playbook" in action and not (action.get("in_grid") and space.columns):
+        if "playbook" in action and not (action.get("in_grid") and space.grid_faults):
             yield name, "a playbook; give its name to `testbed run`"
     for kind in fault_kinds():
         variants = fault_class(kind).variants_for(space.cluster, space.system)

@@ -93,7 +93,7 @@ def _add_choices(space: Space) -> None:
     if StageName.GRID in space.profile.stages and not (search.faults or search.episode):
         cells = cell_choices()
         space.choices |= cells
-        space.columns = [choice.variant for choice in cells.values() if isinstance(choice.variant, Cell)]
+        space.grid_faults = [choice.variant for choice in cells.values() if isinstance(choice.variant, Cell)]
     if not why_no_calls(search, space.profile):
         key = "search.calls" if search.calls else ""
         for name, cell in cell_choices(of_calls=True).items():

@@ -88,7 +88,7 @@ def promised_variants(space: Space) -> list[str]:
     """Return the variants under which a pass must have judged `longest_outage`, besides a grid's cells."""
     plans = (plan for plan in opening_plans(space) if judges_outage(plan, space))
     names = dict.fromkeys(plan.faults[0].variant for plan in plans)
-    return [name for name in names if not space.columns or is_requested(name, space)]
+    return [name for name in names if not space.grid_faults or is_requested(name, space)]
 
 
 def _harshest_first(variants: list[Variant]) -> list[Variant]:
@@ -164,7 +164,7 @@ def _is_common(variant: Variant, space: Space) -> bool:
 
 
 def _is_in_grid(variant: Variant, space: Space) -> bool:
-    return any((cell.levels, cell.is_pair) == (variant.levels, variant.is_pair) for cell in space.columns)
+    return any((cell.levels, cell.is_pair) == (variant.levels, variant.is_pair) for cell in space.grid_faults)
 
 
 def _on_each_target(space: Space, variant: Variant) -> Iterator[FaultPlan]:

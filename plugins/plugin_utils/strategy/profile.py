@@ -14,7 +14,7 @@ from ..plan.own_tests import is_application
 
 
 class StageName(Enum):
-    """A stage that a profile can list. `Campaign` has the object for each name."""
+    """A stage that a profile can list. `SearchCampaign` has the object for each name."""
 
     ACCEPTING = auto()
     SUSPECTS = auto()
@@ -24,7 +24,6 @@ class StageName(Enum):
     GRID = auto()
     SERVICE_SURVEY = auto()
     WORK_ON_FINDINGS = auto()
-    CELL_FINDINGS = auto()
     HANGS = auto()
     CALLS = auto()
     SINGLE_FAULTS = auto()
@@ -48,10 +47,9 @@ class Shares:
 
 @dataclass(frozen=True)
 class Profile:
-    """The stages of a campaign, their shares, and the settings in which campaigns differ.
+    """The settings in which systems differ, and the stages of their searches with their shares.
 
-    A free lab goes to the first of the `stages` that wants it. Unless the campaign `finishes_grid`, the last
-    one must always have an episode.
+    A free lab goes to the first of the `stages` that wants it, so the last one must always have an episode.
     Other code reads the setting that it needs. It never asks which profile it has, or what kind of system.
     """
 
@@ -75,10 +73,8 @@ class Profile:
     """Why crash points are swept only if the scenario asks for that; empty if they are by default."""
     resets_system: bool = True
     """Whether an episode can start from a reset. If not, a campaign ends when the system stays broken."""
-    finishes_grid: bool = False
-    """Whether the campaign measures each cell in full, and ends with the last one instead of a budget."""
-    may_hold_faults: bool = True
-    """Whether such a campaign may hold a fault while the site is down, to measure the whole outage."""
+    may_extend_faults: bool = True
+    """Whether a grid may extend a fault while the site is down, to measure the whole outage."""
 
 
 _FIRST_STAGES = (StageName.ACCEPTING, StageName.SUSPECTS, StageName.INHERITED_FINDINGS, StageName.MEASURING)
@@ -134,23 +130,6 @@ SITE = replace(
 )
 """For hosts in tiers. Their outages matter most, so the whole grid comes first."""
 
-_STAGES_OF_A_GRID = (
-    StageName.ACCEPTING,
-    StageName.SUSPECTS,
-    StageName.MEASURING,
-    StageName.GRID,
-    StageName.CALLS,
-    StageName.CELL_FINDINGS,
-    StageName.HANGS,
-)
-APPLICATION_GRID = replace(APPLICATION, stages=_STAGES_OF_A_GRID, shares=Shares(), finishes_grid=True)
-"""For `testbed grid`: every cell of an application, and nothing else."""
-
-SITE_GRID = replace(
-    APPLICATION_GRID, tells_units_apart=True, why_no_calls="in the grid of a site only with search.calls"
-)
-"""The same for hosts in tiers."""
-
 
 def choose_profile(system: str, cluster: ClusterView, only_grid: bool = False) -> Profile:
     """Return the profile for a search of a system, or for its grid; raises InputError if it has no grid.
@@ -158,9 +137,11 @@ def choose_profile(system: str, cluster: ClusterView, only_grid: bool = False) -
     Only this function asks what kind of system it is.
     """
     if system in cluster.tiers:
-        profile = SITE_GRID if only_grid else SITE
+        profile = SITE
+        if only_grid:
+            profile = replace(SITE, why_no_calls="in the grid of a site only with search.calls")
     elif is_application(system, cluster):
-        profile = APPLICATION_GRID if only_grid else APPLICATION
+        profile = APPLICATION
     elif only_grid:
         raise InputError(
             Mistake(
@@ -179,5 +160,5 @@ def choose_profile(system: str, cluster: ClusterView, only_grid: bool = False) -
             why_no_sweep=profile.why_no_sweep or "on existing hosts only with search.crash_points",
         )
     if cluster.terms:  # the hosts are attached
-        profile = replace(profile, resets_system=False, may_hold_faults=cluster.terms.long_faults)
+        profile = replace(profile, resets_system=False, may_extend_faults=cluster.terms.long_faults)
     return profile

@@ -21,10 +21,6 @@ from ..records.outage import FaultCost
 from ..records.playbook_runs import RunTask
 from ..records.results import Results
 
-UNCHANGED = "unchanged"
-AFTER_FAILOVER = "after a failover"
-AFTER_REBOOT = "after a reboot"
-
 Changes = dict[str, list[str]]
 """By task, the hosts that it has changed."""
 

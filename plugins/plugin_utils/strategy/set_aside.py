@@ -49,7 +49,7 @@ class Accepted(BaseModel):
         entry = f"{self.failure} after {self.fault} ({' '.join(self.reason.split()).removesuffix('.')})"
         if not (self.seen or self.undecided):
             return f"Accepted, but not seen: {entry}."
-        text = f"Accepted in {counted(self.seen, 'episode')}: {entry}."
+        text = f"Accepted in {counted(self.seen, 'run')}: {entry}."
         if self.undecided:
             text += f" In {self.undecided:,} more, it was not shown to vanish without that fault."
         return f"{text} For example: {self.sentence}"

@@ -20,7 +20,7 @@ from ..scenario.search import LONGEST_EPISODE_S
 from .application import Services
 from .choices import Choice, is_of_calls
 from .fault_plan import LEADER, USUAL, DrawnFault, ExtraParameters, FaultPlan, Load
-from .grid.cold_start import ColdStarts
+from .grid.resets import ColdStarts
 from .grid.selection import Selection
 from .outage_promise import OutagePromise
 from .pace import AFTER_MS, BEFORE_MS, Pace, fixed_pace, measured_pace
@@ -52,7 +52,7 @@ class Space:
     """The faults that a search may use on this cluster.
 
     `build_space` fills `choices` with the variants of faults, by name, and `left_out` says why others cannot
-    be drawn. If the `profile` has a grid, its `columns` are among the choices, unless they are
+    be drawn. If the `profile` has a grid, the `grid_faults` are among the choices, unless they are
     `refused_columns`.
 
     The space knows no rule about which faults may overlap on which nodes: it writes a plan as a scenario, and
@@ -82,7 +82,7 @@ class Space:
         self.promise = OutagePromise.of(subject, cluster)
         self.choices: dict[str, Choice] = {}
         self.left_out: dict[str, str] = {}
-        self.columns: list[Cell] = []
+        self.grid_faults: list[Cell] = []
         self.refused_columns: dict[str, str] = {}
         self.selection = Selection()
         """The cells of the grid that are wanted."""

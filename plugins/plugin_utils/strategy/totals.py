@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 from itertools import combinations
+from typing import Any
 
 from pydantic import BaseModel, model_validator
 
@@ -45,6 +46,8 @@ class Totals(BaseModel):
     remarks: Counter[str] = Counter()
     remark_examples: dict[str, str] = {}
     """By topic, the episodes in which something was excused or not checked, and the first such sentence."""
+    excuses: Counter[str] = Counter()
+    """Those of the `remarks` that are about an excuse."""
     unchecked: Count = 0
     """What releases up to 0.15.0 counted instead."""
     exits: Count = 0
@@ -70,8 +73,8 @@ class Totals(BaseModel):
         *earlier, episode = chain
         outcome = episode.outcome
         self.episodes += 1
-        self.busy += outcome.busy
-        for name, is_seen in outcome.seen.items():
+        self.busy += outcome.machine.busy
+        for name, is_seen in outcome.search.seen.items():
             self.seen[name] += 1 if is_seen else 0
         self._count_targets(episode, space)
         if REDEPLOYED in outcome.remarks:  # it costs time in any episode
@@ -83,7 +86,7 @@ class Totals(BaseModel):
             self.unreached += 1
             return
         self.searched += 1
-        self.exits += outcome.exits
+        self.exits += outcome.search.exits
         if outcome.void:
             self.void[outcome.void] += 1
             self.void_reasons.setdefault(outcome.void, outcome.reason)
@@ -102,6 +105,7 @@ class Totals(BaseModel):
         if space.subject.draws_load:
             self.workloads[episode.plan.load.type or space.subject.workloads[0]] += 1
         self.remarks.update(topic for topic in outcome.remarks if topic != REDEPLOYED)
+        self.excuses.update(outcome.excuses)
         self.remark_examples = outcome.remarks | self.remark_examples
         variants = sorted(
             fault.variant
@@ -114,8 +118,8 @@ class Totals(BaseModel):
             self.outages.update(set(variants))
         drawn = [name for name in variants if name in space.variants]
         self.pairs.update({f"{one} {other}" for one, other in combinations(drawn, 2)})
-        self.planted.update({detection.violation: detection.planted for detection in outcome.caught})
-        self.caught.update({detection.violation: detection.caught for detection in outcome.caught})
+        self.planted.update({detection.violation: detection.planted for detection in outcome.search.caught})
+        self.caught.update({detection.violation: detection.caught for detection in outcome.search.caught})
 
     def _count_targets(self, episode: Episode, space: Space) -> None:
         """Count the services and connections that an episode has hit, and list the others with 0."""
@@ -129,6 +133,17 @@ class Totals(BaseModel):
             }
             for name in space.services.targets(is_pair):
                 counts[name] += 1 if name in hit else 0
+
+    @model_validator(mode="before")
+    @classmethod
+    def _with_excuses(cls, given: Any) -> Any:
+        """Find the excuses of releases up to 0.28.4, which marked them only by the words of their topics."""
+        if not (isinstance(given, dict) and isinstance(given.get("remarks"), dict)) or "excuses" in given:
+            return given
+        remarks = given["remarks"].items()
+        return given | {
+            "excuses": {topic: count for topic, count in remarks if topic.startswith("Excused by")}
+        }
 
     @model_validator(mode="after")
     def _sound(self) -> Totals:
@@ -159,4 +174,6 @@ class Totals(BaseModel):
 
 def _was_refused(fault: DrawnFault, outcome: Outcome) -> bool:
     """Return whether the system refused a fault, or its turn on one node, whose id has a suffix."""
-    return any(refused == fault.id or refused.startswith(f"{fault.id}-") for refused in outcome.refused)
+    return any(
+        refused == fault.id or refused.startswith(f"{fault.id}-") for refused in outcome.search.refused
+    )

@@ -9,7 +9,7 @@ from typing import Literal, NamedTuple
 from pydantic import BaseModel
 
 from ..inputs.seeds import sub_seed
-from ..records.site_map import Watch
+from ..records.run_options import RunOptions
 from .fault_plan import FaultPlan
 from .outcome import Outcome
 from .series import as_it_hit
@@ -61,18 +61,13 @@ class Episode(BaseModel):
     """The number of the episode before it in its chain; 0 after a reset."""
     short_wait_s: int = 0
     """For how long it waits for the system to come back; 0 for the full wait."""
-    heal_from_s: float | None = None
-    """From this second on, its last fault ends as soon as the site serves again."""
-    watches: Watch = ""
-    needs_reset: bool = False
-    runs_alone: bool = False
-    """Whether all other labs are idle meanwhile."""
+    options: RunOptions = RunOptions()
     outcome: Outcome = Outcome()
 
     @property
     def plan(self) -> FaultPlan:
         """The plan that is run. Once it has run, a series of points in it has the hits that came."""
-        return as_it_hit(self.trial.plan.without(self.trial.without), self.outcome.traced)
+        return as_it_hit(self.trial.plan.without(self.trial.without), self.outcome.search.traced)
 
 
 def derive_seed(scenario_seed: int, label: str) -> int:

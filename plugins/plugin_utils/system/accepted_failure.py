@@ -24,11 +24,11 @@ def _fault_name(given: str) -> str:
 
 
 class AcceptedFailure(HandWritten):
-    """A `failure`, named as a search prints it, and the type or variant of the `fault` that may cause it."""
+    """The kind of a `failure`, and the type or variant of the `fault` that may cause it."""
 
     failure: Text
-    """The name that a search prints for the first finding of this kind, such as `data-loss`. For a check, it
-    is the name after `violated:`.
+    """The `kind` that a grid or a search prints with the finding, such as `data-loss`, or the name of a
+    check.
     """
     fault: Annotated[str, AfterValidator(_fault_name)]
     """The fault type or [variant](search-reference.md#what-is-drawn) that may cause it, such as `power` or

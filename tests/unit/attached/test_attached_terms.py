@@ -21,12 +21,15 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan, plan_text
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.saved import load_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome, _connections
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome_facts import _connections
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.profile import SITE, choose_profile
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
+    SearchCampaign,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
+from ansible_collections.foundation.testbed.tests.support.outcomes import flat_outcome
 from ansible_collections.foundation.testbed.tests.support.own_files import read_view
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import simulate
 from ansible_collections.foundation.testbed.tests.support.site_maps import end, request, site_map
@@ -201,8 +204,8 @@ def test_attached_hosts_are_searched_as_a_site_that_is_never_reset():
 
 def test_a_search_fills_the_allowed_cells_and_draws_only_plans_that_compile():
     cluster = attached()
-    campaign = Campaign(build_space(read_subject("own", cluster, None), cluster))
-    outcome = Outcome(timing=Timing(restart_s=0.3), connections=[("db1", "web1")])
+    campaign = SearchCampaign(build_space(read_subject("own", cluster, None), cluster))
+    outcome = flat_outcome(timing=Timing(restart_s=0.3), connections=[("db1", "web1")])
     for episode in simulate(campaign, lambda _episode: outcome, 45):
         compile_plan("", parse_model(Scenario, campaign.scenario(episode), ""), cluster)
     held = [cell for cell in campaign.grid.results.cells if cell.state == "held"]

@@ -31,10 +31,13 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
     InputError,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import judge
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
     Outcome,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
+    SearchCampaign,
+)
+from ansible_collections.foundation.testbed.tests.support.outcomes import flat_outcome
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     cluster_of,
     simulate,
@@ -52,7 +55,7 @@ def having(variant):
 
 
 def campaign_after(runs, system, shard=(1, 1)):
-    campaign = Campaign(SPACE, shard)
+    campaign = SearchCampaign(SPACE, shard)
     return campaign, simulate(campaign, system, runs)
 
 
@@ -69,7 +72,7 @@ def test_a_small_budget_still_gives_a_rate_and_says_what_is_not_done():
 
 
 def test_a_campaign_that_finds_nothing_says_what_that_is_worth():
-    passed = Outcome(caught=[{"violation": "one lost write", "planted": 2, "caught": 1}])
+    passed = flat_outcome(caught=[{"violation": "one lost write", "planted": 2, "caught": 1}])
     summary = summary_of(campaign_after(59, lambda _episode: passed)[0])
     text = words.terminal_text(summary, "f")
     assert summary.status == 0 and "of 55 pairs" in text
@@ -79,19 +82,19 @@ def test_a_campaign_that_finds_nothing_says_what_that_is_worth():
 def test_a_campaign_that_is_mostly_void_empty_or_interrupted_is_unknown():
     void = Outcome(void="unproved fault", reason="Why.")
     summary = summary_of(campaign_after(12, lambda each: void if each.number % 3 else Outcome())[0])
-    assert summary.status == 11 and words.sentence(summary).endswith("of 12 episodes were void. Why.")
-    assert summary_of(Campaign(SPACE)).status == 11
+    assert summary.status == 11 and words.sentence(summary).endswith("of 12 episodes were inconclusive. Why.")
+    assert summary_of(SearchCampaign(SPACE)).status == 11
     assert summary_of(campaign_after(3, system_with())[0], ended_early="Interrupted.").status == 11
 
 
 def stored(folder, episodes, shard=(1, 1), records=None):
-    campaign, records = Campaign(SPACE, shard), records or folder / "episode"
+    campaign, records = SearchCampaign(SPACE, shard), records or folder / "episode"
     records.mkdir(parents=True, exist_ok=True)
     folder.mkdir(parents=True, exist_ok=True)
     for episode in episodes:
         (records / "scenario.yml").write_text(scenario_text(campaign.scenario(episode)))
         campaign.record(episode)
-        journal.store(folder, campaign, episode, records)
+        journal.store(folder, campaign, episode, records, findings=campaign.findings)
         assert all((folder / "records" / each.records).exists() for each in certificates(campaign))
     return campaign
 
@@ -99,7 +102,7 @@ def stored(folder, episodes, shard=(1, 1), records=None):
 @pytest.mark.parametrize("runs", [5, 30, 300])
 def test_the_journal_restores_a_killed_campaign_and_keeps_few_records(tmp_path, runs):
     _campaign, episodes = campaign_after(runs, system_with(lost=lambda plan: 0.6 * having("isolate")(plan)))
-    before, after = stored(tmp_path, episodes), Campaign(SPACE)
+    before, after = stored(tmp_path, episodes), SearchCampaign(SPACE)
     with (tmp_path / journal.EPISODES).open("a") as file:
         file.write('{"number": 9')
     resuming.restore(after, Inherited(), tmp_path)
@@ -114,22 +117,22 @@ def test_a_journal_with_a_damaged_load_is_refused(tmp_path):
     path = tmp_path / journal.EPISODES
     path.write_text(path.read_text().replace('"plan":{', '"plan":{"load":{"rate":"high"},'))
     with pytest.raises(InputError, match="does not fit this search"):
-        resuming.restore(Campaign(SPACE), Inherited(), tmp_path)
+        resuming.restore(SearchCampaign(SPACE), Inherited(), tmp_path)
 
 
 def test_resuming_needs_the_same_scenario_and_some_budget():
-    earlier = summary_of(Campaign(SPACE))
+    earlier = summary_of(SearchCampaign(SPACE))
     with pytest.raises(InputError, match="resume: the scenario changed since r"):
-        resuming.resumed(summary_of(Campaign(space_of())), earlier, 900, 0)
+        resuming.resumed(summary_of(SearchCampaign(space_of())), earlier, 900, 0)
     with pytest.raises(InputError, match="budget: given 10 min; allowed: more than"):
         resuming.resumed(earlier, earlier, None, 0)
-    renamed = summary_of(Campaign(space_of(name="other", search={"max_faults": "3"})))
+    renamed = summary_of(SearchCampaign(space_of(name="other", search={"max_faults": "3"})))
     assert resuming.resumed(renamed, earlier, 900, 0).budget_s == 900
 
 
 def test_shards_share_out_the_episodes_of_one_campaign():
     def plans(shard, runs):
-        campaign = Campaign(space_of(search={"episode": "4s"}), shard)
+        campaign = SearchCampaign(space_of(search={"episode": "4s"}), shard)
         return [each.plan for each in simulate(campaign, system_with(), runs, labs=1)]
 
     whole = plans((1, 1), 8)
@@ -181,7 +184,10 @@ def test_text_of_users_and_nodes_stays_text_in_every_report(tmp_path):
 @pytest.mark.parametrize("seed", range(4))
 @pytest.mark.slow
 def test_a_resumed_campaign_keeps_its_certificate_and_shrinks_on_if_it_has_time(seed):
-    system, resumed = system_with(seed, lost=lambda plan: 0.7 * having("isolate")(plan)), Campaign(SPACE)
+    system, resumed = (
+        system_with(seed, lost=lambda plan: 0.7 * having("isolate")(plan)),
+        SearchCampaign(SPACE),
+    )
     for episode in campaign_after(55, system)[1]:
         resumed.record(episode)
     before = certificates(resumed)[0].rate.runs
@@ -202,6 +208,6 @@ def test_searching_keeps_its_share_of_the_time_while_a_finding_is_worked_on(kind
 
 def test_a_line_in_a_log_is_confirmed_and_then_waits_until_lost_data_is_certified():
     system = system_with(**{"log error panic": having("isolate"), "lost": having("isolate")})
-    trials = [episode.trial for episode in simulate(Campaign(SPACE), system, 100, labs=1)]
+    trials = [episode.trial for episode in simulate(SearchCampaign(SPACE), system, 100, labs=1)]
     kinds = [trial.kind for trial in trials if trial.purpose in ("shrink", "certify")]
     assert kinds == sorted(kinds, reverse=True) and len(set(kinds)) == 2

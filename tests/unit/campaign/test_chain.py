@@ -21,7 +21,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.earlier
     EARLIER,
     EarlierKeys,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome, outcome_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome_verdict import outcome_of
 from ansible_collections.foundation.testbed.tests.support import small_run
 from ansible_collections.foundation.testbed.tests.support.clusters import with_every_system
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
@@ -40,7 +41,7 @@ def test_a_chain_has_the_length_that_its_first_episode_gave_it(folder):
 
 SPOILERS = {
     "a failure": lambda outcome, _results, _records: outcome.failures.update(lost=""),
-    "a hang": lambda outcome, _results, _records: setattr(outcome, "was_asked_again", True),
+    "a hang": lambda outcome, _results, _records: setattr(outcome.machine, "was_asked_again", True),
     "a fault without an end": lambda _outcome, results, _records: setattr(
         results.faults[0], "reverted_s", None
     ),

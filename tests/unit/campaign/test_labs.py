@@ -18,7 +18,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episod
     CopyLeft,
     LabUnusable,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.labs import Job, Labs
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.job import Job
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.labs import Labs
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.room import (
     IdleRoom,
     TwinRoom,
@@ -26,11 +27,13 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.room i
     labs_on_processors,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.turns import taking_turn
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_options import RunOptions
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
     CRASHED,
     UNHEALTHY,
     Outcome,
 )
+from ansible_collections.foundation.testbed.tests.support.outcomes import flat_outcome
 
 
 def give_up():
@@ -63,7 +66,7 @@ class Script:
             raise LabUnusable("no room")
         yield SimpleNamespace(
             check=lambda *_: {},
-            run=lambda name, *_: (EPISODES[name](), number),
+            run=lambda job: (EPISODES[job.name](), number),
             ask_again=lambda: (EPISODES["is asked again"](), number),
         )
         (self.folder / str(number)).touch()
@@ -103,7 +106,7 @@ def test_no_lab_works_while_a_hung_system_is_asked_again(tmp_path, monkeypatch):
     def timed(was_asked_again=False):
         began_s = time.monotonic()
         time.sleep(0.03)
-        return Outcome(reason=f"{began_s} {time.monotonic()}", was_asked_again=was_asked_again)
+        return flat_outcome(reason=f"{began_s} {time.monotonic()}", was_asked_again=was_asked_again)
 
     monkeypatch.setitem(EPISODES, "is timed", timed)
     monkeypatch.setitem(EPISODES, "is asked again", lambda: timed(was_asked_again=True))
@@ -113,7 +116,7 @@ def test_no_lab_works_while_a_hung_system_is_asked_again(tmp_path, monkeypatch):
     script.is_done = lambda _script: len(spans) >= 12
     script.next_job = lambda *_: Job(next(names), {}, None)
     script.record = lambda _job, one, _lab: spans.append(
-        (*map(float, one.reason.split()), one.was_asked_again)
+        (*map(float, one.reason.split()), one.machine.was_asked_again)
     )
     script.run(3)
     assert sum(span[2] for span in spans) >= 3
@@ -176,7 +179,8 @@ def with_deadline_for(episode):
     call = lab_process.LabProcess.call
 
     def limited(process, *arguments):
-        with mock.patch.object(lab_process, "CALL_S", 0 if episode in arguments else 600):
+        is_the_episode = any(isinstance(job, Job) and job.name == episode for job in arguments)
+        with mock.patch.object(lab_process, "CALL_S", 0 if is_the_episode else 600):
             call(process, *arguments)
 
     return limited
@@ -229,8 +233,10 @@ def test_no_lab_works_beside_a_job_that_runs_alone(tmp_path, monkeypatch):
     spans = []
     alone = itertools.cycle([False, False, False, True])
     script.is_done = lambda _script: len(spans) >= 12
-    script.next_job = lambda *_: Job("is timed", {}, None, runs_alone=next(alone))
-    script.record = lambda job, one, _lab: spans.append((*map(float, one.reason.split()), job.runs_alone))
+    script.next_job = lambda *_: Job("is timed", {}, None, RunOptions(runs_alone=next(alone)))
+    script.record = lambda job, one, _lab: spans.append(
+        (*map(float, one.reason.split()), job.options.runs_alone)
+    )
     script.run(3)
     assert sum(span[2] for span in spans) >= 2
     for one, other in itertools.pairwise(sorted(spans)):
@@ -252,7 +258,7 @@ def test_the_work_learns_that_a_lab_needs_a_reset_after_a_failure(tmp_path, monk
 
 
 def test_a_machine_that_starves_a_single_lab_gets_one_warning(tmp_path, monkeypatch):
-    monkeypatch.setitem(EPISODES, "is starved", lambda: Outcome(starvation="It waited."))
+    monkeypatch.setitem(EPISODES, "is starved", lambda: flat_outcome(starvation="It waited."))
     (warning,) = Script(tmp_path, "is starved", "is starved").run().warnings
     assert warning.startswith("This machine cannot carry even one lab")
 
@@ -265,16 +271,18 @@ def labs_after(room, *outcomes, left_s=1000.0):
 
 def test_a_twin_gets_as_many_copies_as_its_cpu_time_and_the_work_allow_but_none_before_an_episode():
     assert labs_after(TwinRoom(8, 2, is_given=True)) == 1
-    assert labs_after(TwinRoom(8, 2, is_given=True), Outcome(lab_share=0.9)) == 8
-    by_share = [labs_after(TwinRoom(8, 2, False), Outcome(lab_share=share)) for share in (0, 0.1, 0.25, 0.9)]
+    assert labs_after(TwinRoom(8, 2, is_given=True), flat_outcome(lab_share=0.9)) == 8
+    by_share = [
+        labs_after(TwinRoom(8, 2, False), flat_outcome(lab_share=share)) for share in (0, 0.1, 0.25, 0.9)
+    ]
     assert by_share == [8, 7, 3, 1]
     assert labs_after(TwinRoom(8, 2, False), Outcome(), left_s=80) == 2
-    assert labs_after(TwinRoom(8, 2, False), Outcome(cold_start={"problem": "its load fails"})) == 2
+    assert labs_after(TwinRoom(8, 2, False), flat_outcome(cold_start={"problem": "its load fails"})) == 2
 
 
 def test_starved_episodes_take_copies_away_and_calm_ones_bring_them_back():
     room = TwinRoom(4, 2, is_given=False)
-    assert labs_after(room, *[Outcome(starvation="It waited.")] * 2) == 2
+    assert labs_after(room, *[flat_outcome(starvation="It waited.")] * 2) == 2
     assert labs_after(room, *[Outcome()] * 4) == 3
     assert labs_after(room, *[Outcome()] * 40) == 4
 

@@ -11,9 +11,11 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import fault_class, fault_kinds
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import resuming, words
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.merging import merged
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.coverage import not_drawn
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
+    SearchCampaign,
+)
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     simulate,
     space_of,
@@ -25,7 +27,7 @@ SPACE, VOID = space_of(search={"max_faults": 2}), Outcome(void="unproved fault",
 
 
 def searched(runs, system=None, shard=(1, 1), space=SPACE, **parts):
-    campaign = Campaign(space, shard)
+    campaign = SearchCampaign(space, shard)
     simulate(campaign, system or system_with(), runs, labs=1)
     return summary_of(campaign, shard, **{"spent_s": 12.0 * runs, "budget_s": 12.0 * runs} | parts)
 
@@ -65,7 +67,7 @@ def test_short_shards_add_up_but_one_that_is_mostly_void_or_empty_does_not_vanis
     assert (one.status, two.status, merged({"a": one, "b": two}).status) == (11, 11, 0)
     whole = searched(30, shard=(1, 2))
     void = merged({"a": whole, "b": searched(2, lambda _episode: VOID, (2, 2))})
-    assert (void.status, words.sentence(void)) == (11, "Shard 2: 2 of 2 episodes were void. Why.")
+    assert (void.status, words.sentence(void)) == (11, "Shard 2: 2 of 2 episodes were inconclusive. Why.")
     assert merged({"a": whole, "b": searched(0, shard=(2, 2))}).status == 11
 
 

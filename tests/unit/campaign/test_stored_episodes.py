@@ -14,11 +14,13 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.stored_episode import StoredEpisode
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
     DrawnFault,
     FaultPlan,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
+    SearchCampaign,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.trial import Episode, Trial
 from ansible_collections.foundation.testbed.plugins.plugin_utils.version import VERSION
@@ -42,7 +44,7 @@ DELAYED = Episode(
 
 
 def test_a_line_has_its_format_and_the_values_of_each_fault_by_name(tmp_path):
-    journal.store(tmp_path, Campaign(SPACE), DELAYED, None)
+    journal.store(tmp_path, SearchCampaign(SPACE), DELAYED, None)
     line = json.loads((tmp_path / journal.EPISODES).read_text())
     fault = {
         "number": 1,
@@ -93,7 +95,7 @@ def test_a_line_of_a_newer_release_or_a_damaged_one_is_refused(tmp_path, line, p
 
 
 def test_a_campaign_states_its_format_and_version_and_a_newer_one_is_refused(tmp_path):
-    summary_of(Campaign(SPACE)).write(tmp_path)
+    summary_of(SearchCampaign(SPACE)).write(tmp_path)
     data = json.loads((tmp_path / "campaign.json").read_text())
     assert (data["format"], data["version"]) == (CAMPAIGN_FORMAT, VERSION)
     (tmp_path / "campaign.json").write_text(json.dumps(data | {"format": CAMPAIGN_FORMAT + 1}))

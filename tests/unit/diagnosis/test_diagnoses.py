@@ -259,7 +259,7 @@ def test_a_takeover_that_does_not_help_says_what_sets_the_new_holder_apart():
     assert (
         "nothing listened on its port 80" in of_balancer(moved, unit="keepalived", listening=["lb1"]).why[0]
     )
-    assert "already held and released" in of_balancer([holding("lb2", to_s=1), *moved]).why[0]
+    assert "already taken and released" in of_balancer([holding("lb2", to_s=1), *moved]).why[0]
 
 
 def test_a_cut_is_aimed_at_the_host_that_it_leaves_alone():

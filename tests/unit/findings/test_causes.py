@@ -11,7 +11,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.findin
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.merging import merged
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.stored_episode import StoredEpisode
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
     DrawnFault,
@@ -21,6 +20,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.findin
     HEAD_START_RUNS,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
+    SearchCampaign,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.trial import Episode, Trial
 from ansible_collections.foundation.testbed.tests.support.applications import application
@@ -40,7 +42,7 @@ def broken_by(*variants):
 
 
 def searched(system, runs, space=SPACE, shard=(1, 1)):
-    campaign = Campaign(space, shard)
+    campaign = SearchCampaign(space, shard)
     return campaign, simulate(campaign, system, runs)
 
 
@@ -107,7 +109,7 @@ def test_each_finding_gets_a_file_of_its_own_and_keeps_it(two_bugs, tmp_path):
 @pytest.mark.parametrize("seed", range(3))
 def test_the_journal_restores_the_same_findings(seed):
     campaign, episodes = searched(system_with(seed, lost=lambda plan: 0.7 * bool(plan.faults)), 130)
-    resumed = Campaign(SPACE)
+    resumed = SearchCampaign(SPACE)
     for episode in episodes:
         line = StoredEpisode.of(episode, campaign.space).model_dump_json(exclude_defaults=True)
         resumed.record(StoredEpisode.model_validate_json(line).episode(resumed.space))
@@ -155,7 +157,7 @@ def test_a_server_that_any_fault_breaks_gets_three_findings_and_most_time_still_
 
 @pytest.mark.parametrize("rate", [1, 0.6, 0.3])
 def test_a_bug_that_needs_no_fault_is_one_finding(rate):
-    campaign = Campaign(SPACE)
+    campaign = SearchCampaign(SPACE)
     for variant in ("kill", "isolate", "delay"):
         fail(campaign, variant)
     (finding,) = work_out(campaign, system_with(lost=lambda _plan: rate))
@@ -163,7 +165,7 @@ def test_a_bug_that_needs_no_fault_is_one_finding(rate):
 
 
 def test_a_plan_that_has_the_needed_faults_among_others_starts_no_finding():
-    campaign = Campaign(SPACE)
+    campaign = SearchCampaign(SPACE)
     fail(campaign, "isolate")
     fail(campaign, "kill", "mute", "delay")
     (finding,) = work_out(campaign, broken_by("isolate", "mute"))
@@ -171,7 +173,7 @@ def test_a_plan_that_has_the_needed_faults_among_others_starts_no_finding():
 
 
 def test_a_second_cause_that_does_not_come_back_is_only_counted():
-    campaign = Campaign(SPACE)
+    campaign = SearchCampaign(SPACE)
     fail(campaign, "isolate")
     fail(campaign, "kill")
     (finding,) = work_out(campaign, broken_by("isolate"))
@@ -181,7 +183,7 @@ def test_a_second_cause_that_does_not_come_back_is_only_counted():
 def test_a_second_cause_waits_until_a_server_has_its_first_certificate():
     _whole, episodes = searched(broken_by("isolate", "kill"), 40)
     certifying = [episode for episode in episodes if episode.trial.purpose == "certify"]
-    campaign = Campaign(SPACE)
+    campaign = SearchCampaign(SPACE)
     for episode in episodes[: episodes.index(certifying[HEAD_START_RUNS - 1])]:
         campaign.record(episode)
     (finding,) = certificates(campaign)
@@ -191,7 +193,7 @@ def test_a_second_cause_waits_until_a_server_has_its_first_certificate():
 
 @pytest.mark.usefixtures("project")
 def test_a_further_finding_is_dropped_if_the_first_turns_out_to_need_no_fault():
-    campaign = Campaign(application_space())
+    campaign = SearchCampaign(application_space())
     fail(campaign, "kill", node="app-1")
     fail(campaign, "kill", node="queue")
 
@@ -205,7 +207,7 @@ def test_a_further_finding_is_dropped_if_the_first_turns_out_to_need_no_fault():
 
 
 def test_a_finding_that_needs_a_chain_explains_a_failure_by_its_whole_chain():
-    campaign = Campaign(space_of(cluster={"chaining": ["etcd"]}))
+    campaign = SearchCampaign(space_of(cluster={"chaining": ["etcd"]}))
     for _chain in range(2):
         fail(campaign, "kill", outcome=Outcome())
         fail(campaign, "isolate", follows=campaign.totals.episodes)
@@ -217,7 +219,7 @@ def test_a_finding_that_needs_a_chain_explains_a_failure_by_its_whole_chain():
 def test_merged_shards_keep_each_cause_once():
     shards = {}
     for number, variants in enumerate([("isolate",), ("kill", "isolate"), ("kill",)], 1):
-        campaign = Campaign(SPACE, (number, 3))
+        campaign = SearchCampaign(SPACE, (number, 3))
         for variant in variants:
             fail(campaign, variant)
         work_out(campaign, broken_by(*variants))

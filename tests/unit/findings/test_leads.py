@@ -11,12 +11,14 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.certificates import certificates
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_lines import LogLine
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.findings.leads import (
     leads_of,
     templates_of,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.findings.statistics import Tally
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
+    SearchCampaign,
+)
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import space_of, system_with
 from hypothesis import given
 from hypothesis import strategies as st
@@ -45,7 +47,7 @@ def test_equal_groups_of_runs_give_no_lead(logs):
 
 def certified(folder, rate):
     """Search a system that fails at some rate after a kill, and logs each failure."""
-    campaign, records = Campaign(space_of()), folder / "episode"
+    campaign, records = SearchCampaign(space_of()), folder / "episode"
     system = system_with(lost=lambda plan: rate * any(fault.variant == "kill" for fault in plan.faults))
     (records / "logs/n1").mkdir(parents=True)
     (records / "run.json").write_text("{}")

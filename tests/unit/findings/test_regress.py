@@ -23,6 +23,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.findin
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
     Outcome,
 )
+from ansible_collections.foundation.testbed.tests.support.outcomes import flat_outcome
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     SCENARIO,
     cluster_of,
@@ -78,7 +79,7 @@ def test_the_chance_counts_only_judged_runs_of_the_exact_plan_and_states_its_ass
     assert regression.words == (
         "not seen in 5 runs of the exact plan: a chance of 0.78 % of missing it, if that plan still fails "
         "in 62 % of its runs or more. Nor in 6 runs with faults 2 times as long, faults and gaps 4 times as "
-        "long and faults 0.7 s later. 1 more were void (1 unproved fault)."
+        "long and faults 0.7 s later. 1 more were inconclusive (1 unproved fault)."
     )
 
 
@@ -163,7 +164,7 @@ def test_a_finding_whose_check_is_gone_is_unknown_without_a_run(choose, tmp_path
 def test_a_finding_of_an_assertion_passes_only_if_a_run_has_seen_that(choose, tmp_path, seen, verdict):
     regression = choose(finding=HANG | {"kind": "check: a"})
     regression.missing_check = ""  # as for an image with assertions
-    carry_out(regression, lambda _job: Outcome(seen=seen), tmp_path)
+    carry_out(regression, lambda _job: flat_outcome(seen=seen), tmp_path)
     assert regression.verdict == verdict
 
 

@@ -10,8 +10,10 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.beginning import new_summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episode import scenario_text
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.search import Search
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
+    SearchCampaign,
+)
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import space_of, system_with
 
 STAYS_DOWN = system_with(
@@ -74,7 +76,7 @@ def test_the_wait_of_a_scenario_is_never_shortened(tmp_path):
 
 
 def test_a_failure_that_takes_minutes_to_show_does_not_stop_the_search():
-    campaign = Campaign(space_of(search={"max_faults": 1}))
+    campaign = SearchCampaign(space_of(search={"max_faults": 1}))
     since_first_sight = []
     while len(since_first_sight) < 5:
         episode = campaign.next_episode([], 600)
@@ -88,7 +90,7 @@ def test_a_failure_that_takes_minutes_to_show_does_not_stop_the_search():
 
 @pytest.mark.parametrize("budget_s", [750, 800, 900])
 def test_time_is_kept_for_the_certificate_of_a_failure_with_long_waits(budget_s):
-    campaign = Campaign(space_of(search={"max_faults": 1}))
+    campaign = SearchCampaign(space_of(search={"max_faults": 1}))
     left_s = budget_s
     while left_s > 0:
         episode = campaign.next_episode([], left_s)

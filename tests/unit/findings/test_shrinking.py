@@ -14,8 +14,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.certif
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import (
     records_name,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import NO_ANSWER
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.budget import Budget
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
     LEADER,
     DrawnFault,
@@ -26,8 +26,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.findin
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.findings.statistics import Tally
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
-    NO_ANSWER,
     Outcome,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
+    SearchCampaign,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.trial import Episode, Trial
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
@@ -44,7 +46,7 @@ SPACE = space_of()
 
 def worked_out(system, plan=SEVEN, kind="lost", space=SPACE):
     """Return the certificate of a plan that has failed once, and its episodes; it always has records."""
-    campaign, episodes, kept = Campaign(space), [], {records_name(kind, plan)}
+    campaign, episodes, kept = SearchCampaign(space), [], {records_name(kind, plan)}
     campaign.record(
         Episode(number=1, trial=Trial("search", plan), seed=1, outcome=Outcome(failures={kind: ""}))
     )
@@ -77,7 +79,7 @@ def test_a_bug_that_shows_in_half_of_its_runs_shrinks_too(seed):
 
 def test_a_failure_that_needs_no_fault_shrinks_to_the_empty_plan():
     finding, _episodes = worked_out(system_with(lost=lambda _plan: 1))
-    assert ("needs", "no fault") in finding_words.rows(finding, summary_of(Campaign(SPACE)), "f")
+    assert ("needs", "no fault") in finding_words.rows(finding, summary_of(SearchCampaign(SPACE)), "f")
 
 
 def test_another_kind_of_failure_does_not_lead_the_shrinker_astray():
@@ -86,7 +88,7 @@ def test_another_kind_of_failure_does_not_lead_the_shrinker_astray():
 
 
 def test_data_loss_is_shrunk_before_the_stale_reads_that_come_with_it():
-    campaign, both = Campaign(SPACE), Outcome(failures={"stale": "", "lost": ""})
+    campaign, both = SearchCampaign(SPACE), Outcome(failures={"stale": "", "lost": ""})
     trials = [Trial("search", SEVEN), *(Trial("confirm", SEVEN, kind) for kind in [*both.failures] * 3)]
     for trial in trials:
         campaign.record(Episode(number=1, trial=trial, seed=1, outcome=both))
@@ -120,7 +122,7 @@ def test_a_fault_is_needed_only_if_fishers_test_says_so():
 
 def test_what_does_not_come_back_is_listed_as_seen_once():
     finding, _episodes = worked_out(system_with())
-    rows = dict(finding_words.rows(finding, summary_of(Campaign(SPACE)), "f"))
+    rows = dict(finding_words.rows(finding, summary_of(SearchCampaign(SPACE)), "f"))
     assert rows["seen"] == "once, after 0 s; not reproduced in 10 runs"
 
 
@@ -140,7 +142,7 @@ def test_a_system_that_stops_answering_is_a_finding_like_any_other():
 def test_a_finding_with_short_timers_is_tried_more_slowly_at_the_defaults():
     space = space_of(options={"election_timeout": "500ms", "snapshot_count": 100})
     finding, episodes = worked_out(system_with(lost=cut_then_kill), space=space)
-    scenario = Campaign(space).scenario(episodes[-1])
+    scenario = SearchCampaign(space).scenario(episodes[-1])
     assert scenario["options"] == {"snapshot_count": 100}
     assert scenario["duration"] == f"{2 * finding.duration_s:g}s"
     assert (finding.default_timers, finding.stretch) == (Tally(1, 1), 2)

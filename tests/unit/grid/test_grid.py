@@ -8,7 +8,11 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import grid_words, publish, words
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
+    grid_tables,
+    publish,
+    words,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.chain import can_be_chained
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.merging import merged
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.stored_episode import StoredEpisode
@@ -19,12 +23,11 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan, plan_text
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.durations import sample_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.episode_scenario import scenario_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fitting import fits
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.grid import cells_of, plan_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.cells import cells_of, plan_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.grid_results import (
     CellResult,
     CellState,
@@ -39,9 +42,13 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.plan_w
     plan_words,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.promised_faults import judges_outage
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
+    SearchCampaign,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
 from ansible_collections.foundation.testbed.tests.support.applications import application, plan_for
+from ansible_collections.foundation.testbed.tests.support.outcomes import flat_outcome
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     simulate,
     space_of,
@@ -53,7 +60,7 @@ pytestmark = pytest.mark.usefixtures("project")
 
 
 def campaign_of(cluster, shard=(1, 1)):
-    return Campaign(build_space(read_subject("own", cluster, None), cluster), shard)
+    return SearchCampaign(build_space(read_subject("own", cluster, None), cluster), shard)
 
 
 def system(campaign, breaks=lambda _words, _episode: ""):
@@ -63,7 +70,7 @@ def system(campaign, breaks=lambda _words, _episode: ""):
         kind = breaks(plan_words(episode.plan, campaign.space), episode)
         if kind == "outage" and not judges_outage(episode.plan, campaign.space):
             kind = ""
-        return Outcome(
+        return flat_outcome(
             failures={kind: f"It was {kind}."} if kind else {},
             timing=Timing(restart_s=0.3),
             connections=[("cache1", "web1"), ("lb2", "web1")],
@@ -99,7 +106,7 @@ def test_a_correct_site_passes_once_the_needed_cells_have_held_and_not_before():
     simulate(campaign, system(campaign), 6)
     summary = results(campaign)
     assert summary.verdict == "pass"
-    assert "not tried (·), which would take one lab about" in grid_words.terminal_text(summary)
+    assert "not tried (·), which would take one lab about" in grid_tables.terminal_text(summary)
     assert cell(campaign, "lb/haproxy", "paused").text == "3.3 s, then 1.0 s"
 
 
@@ -124,7 +131,7 @@ def test_four_mistakes_are_four_findings_before_any_certificate():
     names = sorted(finding.name for finding in results(campaign).findings)
     assert names == ["not-restarted", "outage", "outage-partition-lb", "server-down"]
     assert cell(campaign, "cache", "rebooted").text == "never came back"
-    assert grid_words.cell_words(cell(campaign, "lb", "round")) == "≥ 8.0 s ✗"
+    assert grid_tables.cell_words(cell(campaign, "lb", "round")) == "outage ≥ 8.0 s ✗"
 
 
 @pytest.mark.slow
@@ -151,7 +158,7 @@ def test_a_cell_that_holds_after_a_reset_is_marked_and_still_fails_the_search():
         return "outage" if "nginx on web2 paused" in plan and episode.trial.purpose == "cell" else ""
 
     simulate(campaign, system(campaign, only_in_a_chain), 30)
-    assert cell(campaign, "web/nginx", "paused").state == CellState.BROKE_ONCE
+    assert cell(campaign, "web/nginx", "paused").state == CellState.FAILED_ONCE
     assert results(campaign).verdict == "fail"
 
 
@@ -174,10 +181,10 @@ def test_a_void_second_run_of_a_broken_cell_waits_for_the_other_cells():
 
     def busy_at_first(episode):
         is_void = episode.number < 14 and episode.trial.purpose == "recheck"
-        return Outcome(void="undecided", cost=LONG) if is_void else broken(episode)
+        return flat_outcome(void="undecided", cost=LONG) if is_void else broken(episode)
 
     simulate(campaign, busy_at_first, 30, labs=1)
-    assert cell(campaign, "lb/haproxy", "paused").state == CellState.BROKEN
+    assert cell(campaign, "lb/haproxy", "paused").state == CellState.FAILED
 
 
 def test_a_long_outage_that_a_busy_machine_excuses_is_repeated_at_once_and_shown():
@@ -186,12 +193,12 @@ def test_a_long_outage_that_a_busy_machine_excuses_is_repeated_at_once_and_shown
 
     def excused(episode):
         is_void = "redis on cache1 paused" in plan_words(episode.plan, campaign.space)
-        return Outcome(void="undecided", cost=LONG) if is_void else correct(episode)
+        return flat_outcome(void="undecided", cost=LONG) if is_void else correct(episode)
 
     first, second, third = [one.number for one in simulate(campaign, excused, 40, labs=1) if one.outcome.void]
     assert first + 1 == second < third - 1
     assert cell(campaign, "cache/redis", "paused").text == "≥ 8.0 s ?"
-    assert cell(campaign, "cache/redis", "paused").state == CellState.UNDECIDED
+    assert cell(campaign, "cache/redis", "paused").state == CellState.INCONCLUSIVE
 
 
 def test_a_long_outage_that_the_promise_does_not_cover_is_marked():
@@ -200,7 +207,7 @@ def test_a_long_outage_that_the_promise_does_not_cover_is_marked():
 
     def slow_without_cpu(episode):
         is_slow = [fault.variant for fault in episode.plan.faults] == ["no-cpu"]
-        return Outcome(cost=LONG) if is_slow else correct(episode)
+        return flat_outcome(cost=LONG) if is_slow else correct(episode)
 
     simulate(campaign, slow_without_cpu, 60, labs=1)
     assert cell(campaign, "web", "no CPU").text == "≥ 8.0 s, not judged"
@@ -225,10 +232,10 @@ def test_a_cell_that_a_busy_machine_has_left_undecided_is_tried_again_after_the_
 
     def busy_at_first(episode):
         is_void = episode.number < 10 and "haproxy" in plan_words(episode.plan, campaign.space)
-        return Outcome(void="undecided", cost=LONG) if is_void else correct(episode)
+        return flat_outcome(void="undecided", cost=LONG) if is_void else correct(episode)
 
     cells = [one for one in simulate(campaign, busy_at_first, 30, labs=1) if one.trial.purpose == "cell"]
-    assert cell(campaign, "lb/haproxy", "crashed").state == CellState.HELD
+    assert cell(campaign, "lb/haproxy", "crashed").state == CellState.PASSED
     for episode in cells[:22]:
         is_isolation = [fault.variant for fault in episode.plan.faults] == ["cut-off"]
         assert all(fault.for_ms == (16000 if is_isolation else 8000) for fault in episode.plan.faults)
@@ -299,15 +306,17 @@ def test_the_page_and_the_summary_begin_with_the_grid_and_keep_its_text_as_text(
 
 def test_the_grid_of_a_compose_application_takes_at_most_half_of_the_search():
     campaign = campaign_of(application())
-    episodes = simulate(campaign, lambda _episode: Outcome(timing=Timing(restart_s=0.3)), 30)
+    episodes = simulate(campaign, lambda _episode: flat_outcome(timing=Timing(restart_s=0.3)), 30)
     assert 8 <= sum(episode.trial.purpose == "cell" for episode in episodes) <= 16
 
 
 def test_a_store_has_no_grid_but_its_single_faults_outlast_the_promise_and_a_pass_needs_them():
     space = space_of(success_criteria={"longest_outage": "4s"})
     assert {"pause", "kill", "isolate"} <= set(promised_variants(space))
-    campaign = Campaign(space)
-    episodes = simulate(campaign, lambda _episode: Outcome(timing=Timing(restart_s=0.3, failover_s=1)), 60)
+    campaign = SearchCampaign(space)
+    episodes = simulate(
+        campaign, lambda _episode: flat_outcome(timing=Timing(restart_s=0.3, failover_s=1)), 60
+    )
     judged = [one.plan for one in episodes if "longest_outage" in campaign.scenario(one)["success_criteria"]]
     assert all(fault.for_ms >= 7000 for plan in judged for fault in plan.faults)
     assert summary_of(campaign, promised=promised_variants(space)).verdict == "pass"
@@ -321,7 +330,7 @@ def test_episodes_of_a_fixed_length_leave_the_promise_out_and_say_so():
 
 
 def playbook_plans(space):
-    return {one.column: plan_of(one, space) for one in cells_of(space) if one.table == "playbook"}
+    return {one.column.title: plan_of(one, space) for one in cells_of(space) if one.table == "playbook"}
 
 
 def test_a_twin_runs_its_playbooks_at_once_after_a_failover_and_after_a_reboot():
@@ -363,7 +372,7 @@ def lines_of(by_column, again=None):
 def test_a_second_run_tells_a_task_that_always_changes_from_one_that_follows_the_boot_of_a_restore():
     always, once = lines_of({"unchanged": {"stamp": ["lb1"], "forward": ["lb1"]}}, again={"stamp": ["lb1"]})
     assert always == "Changes in every run: stamp on lb1."
-    assert "never saved" in once
+    assert "does not survive" in once
     assert once.endswith("forward on lb1.")
 
 
@@ -374,9 +383,9 @@ def test_a_task_is_called_unsaved_only_if_it_changes_in_neither_of_the_other_cel
     assert lines_of({"unchanged": always, "after a failover": failover, "after a reboot": reboot}) == [
         "Changes in every run, or after every boot: stamp on lb1.",
         "Changes only after a failover, so it may undo an election: primary on db1.",
-        "Changes only after a reboot, so what it sets was never saved: forward on lb1.",
+        "Changes only after a reboot, so its setting does not survive one: forward on lb1.",
     ]
-    assert "never saved" not in "".join(lines_of({"after a reboot": reboot}))
+    assert "does not survive" not in "".join(lines_of({"after a reboot": reboot}))
 
 
 def test_the_playbooks_run_from_a_reset_as_an_earlier_reboot_would_change_what_they_find():

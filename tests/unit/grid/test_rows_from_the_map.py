@@ -5,7 +5,11 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import grid_words, publish, words
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
+    grid_tables,
+    publish,
+    words,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.stored_episode import StoredPlan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import (
     InputError,
@@ -30,15 +34,15 @@ def grid_on(flows, listeners=(), only=(), outage_s=lambda _said, _job: 0.0, **ke
     space = space_of(site(**keys), only)
 
     def changed(_said, job):
-        own = site_map(space.services.groups, flows, listeners) if job.watches == "map" else None
-        takeover = Takeover(host="web2", after_s=29) if job.watches == "takeover" else None
+        own = site_map(space.services.groups, flows, listeners) if job.options.watches == "map" else None
+        takeover = Takeover(host="web2", after_s=29) if job.options.watches == "takeover" else None
         return {"site_map": own, "takeover": takeover, "roles": ROLES}
 
     return Simulation(space, outage_s, changed)
 
 
 def rows(grid, table):
-    return list(next(own for own in grid_words.tables(grid.summary.grid) if own.head == table).rows)
+    return list(next(own for own in grid_tables.tables(grid.summary.grid) if own.head == table).rows)
 
 
 def test_hosts_that_differ_get_rows_of_their_own_and_the_active_ones_go_first():
@@ -105,7 +109,7 @@ def test_the_cut_from_its_peers_is_held_until_a_takeover_and_spares_the_clients(
     (job,) = grid.runs("cut off from its peers")
     (condition,) = job.scenario["conditions"]
     assert (condition["nodes"], condition["peers"]) == (["active-web-nginx"], ["web1", "web2"])
-    assert (condition["for"], job.watches) == ("120000ms", "takeover")
+    assert (condition["for"], job.options.watches) == ("120000ms", "takeover")
     assert grid.cell("web/nginx (active)", "cut from peers").text == "0 s, takeover in 29 s"
 
 

@@ -7,7 +7,11 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import grid_words, publish, words
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
+    grid_tables,
+    publish,
+    words,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.certificates import (
     simplest_of_each_cause,
 )
@@ -88,7 +92,7 @@ def test_cells_with_one_cause_are_one_finding_whose_remedy_is_offered_once_it_ha
 
 def test_the_runs_with_a_remedy_never_count_for_the_grid():
     grid = grid_with()
-    assert (grid.cell("web/nginx", "crashed").state, grid.summary.verdict) == (CellState.BROKEN, "fail")
+    assert (grid.cell("web/nginx", "crashed").state, grid.summary.verdict) == (CellState.FAILED, "fail")
     assert grid.summary.totals.episodes == len(grid.jobs) - 2
 
 
@@ -116,7 +120,9 @@ def test_no_remedy_is_tried_without_a_copy_or_after_an_interrupt():
 
 def test_an_outage_is_explained_by_the_run_that_has_measured_it():
     def explained(_said, job):
-        return {"diagnoses": {"outage": Diagnosis(title="it ends" if job.heal_from_s else "it goes on")}}
+        return {
+            "diagnoses": {"outage": Diagnosis(title="it ends" if job.options.heal_from_s else "it goes on")}
+        }
 
     grid = Simulation(space_of(only=["haproxy", "paused"]), lambda _said, _job: 35.0, explained)
     assert [finding.diagnosis.title for finding in grid.summary.findings] == ["it ends"]
@@ -165,11 +171,16 @@ def test_names_and_log_lines_stay_text_on_the_page_and_in_the_summary():
 
 def test_excuses_are_folded_into_one_line_and_each_column_has_a_meaning():
     remarks = {"Excused by a process fault (exit)": "haproxy died."}
-    grid = Simulation(space_of(site({"allow_outages": True})), changed=lambda *_: {"remarks": remarks})
+    grid = Simulation(
+        space_of(site({"allow_outages": True})),
+        changed=lambda *_: {"remarks": remarks, "excuses": list(remarks)},
+    )
     page = publish.page(grid.summary, grid.folder)
     assert "haproxy died." not in words.terminal_text(grid.summary, "runs/a")
     assert page.index('<details id="excuses">') < page.index("haproxy died.")
-    assert set(grid_words.meanings(grid.summary.grid)) == {cell.column for cell in grid.summary.grid.possible}
+    assert set(grid_tables.meanings(grid.summary.grid)) == {
+        cell.column for cell in grid.summary.grid.possible
+    }
 
 
 def compared(before_s, now_s, **keys):
@@ -183,7 +194,7 @@ def test_a_cell_says_what_it_was_and_the_summary_leads_with_that():
     lines = publish.markdown(summary, "runs/a").split("\n\n")
     assert lines[1:3] == [
         "**Since 1-grid-own-1: 0 cells worse, 1 better.**",
-        "- better: lb/haproxy paused: 2.0 s (was 36.0 s ✗)",
+        "- better: lb/haproxy paused: 2.0 s (was outage 36.0 s ✗)",
     ]
 
 
@@ -229,7 +240,7 @@ CELLS = st.builds(
     CellResult,
     table=st.just("units"),
     place=st.just(1),
-    state=st.sampled_from([CellState.HELD, CellState.BROKE_ONCE, CellState.BROKEN]),
+    state=st.sampled_from([CellState.PASSED, CellState.FAILED_ONCE, CellState.FAILED]),
     longest_s=st.floats(0, 130),
     is_cut_short=st.booleans(),
     lost=st.integers(0, 500),

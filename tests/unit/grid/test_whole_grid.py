@@ -8,7 +8,11 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import grid_words, publish, words
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
+    grid_tables,
+    publish,
+    words,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.grid_run import URL_RATE
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.merging import merged
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
@@ -18,10 +22,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_back import Loss
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.cold_start import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.grid_results import CellState
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.resets import (
     ColdStart,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.grid_results import CellState
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.tests.support.applications import application
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import cluster_of
@@ -43,7 +47,7 @@ def test_a_correct_site_gets_each_cell_once_and_passes():
     assert {cell.text for cell in cells} == {"0 s"}
     assert {"cold start", "disk full", "cut", "after a reboot"} <= {cell.column for cell in cells}
     assert [job.about.trial.purpose for job in grid.jobs] == ["cell", "measure"] + ["cell"] * (len(cells) - 1)
-    assert (grid.summary.verdict, words.sentence(grid.summary)) == ("pass", f"All {len(cells)} cells held.")
+    assert (grid.summary.verdict, words.sentence(grid.summary)) == ("pass", f"All {len(cells)} cells passed.")
     assert "That should take about" in grid.live.say.call_args_list[0].args[0]
     assert Summary.read(grid.folder) == grid.summary
 
@@ -52,22 +56,22 @@ def test_a_slow_failover_is_held_until_the_site_serves_and_is_a_finished_finding
     grid = Simulation(space_of(only=PAUSED), when_paused(35.0))
     first, held, again = grid.runs("paused")
     assert [job.about.plan.faults[0].for_ms for job in (first, held, again)] == [8000, 120_000, 16_500]
-    assert [job.heal_from_s for job in (first, held, again)] == [None, 16.5, None]
+    assert [job.options.heal_from_s for job in (first, held, again)] == [None, 16.5, None]
     assert (held.chain, again.chain) == (1, 1)
-    assert grid_words.cell_words(grid.cell(*PAUSED)) == "35.0 s ✗"
+    assert grid_tables.cell_words(grid.cell(*PAUSED)) == "outage 35.0 s ✗"
     (finding,) = grid.summary.findings
     assert (finding.is_done, finding.rate.failed, finding.faults[0].for_s) == (True, 2, 16.5)
-    assert finding.cells == ["lb/haproxy paused (35.0 s)"]
+    assert finding.cells == ["lb/haproxy paused (outage 35.0 s)"]
 
 
 def test_a_site_that_never_fails_over_shows_the_longest_hold():
-    assert Simulation(space_of(only=PAUSED), when_paused(FOREVER_S)).cell(*PAUSED).text == "≥ 120.0 s"
+    assert Simulation(space_of(only=PAUSED), when_paused(FOREVER_S)).cell(*PAUSED).text == "outage ≥ 120.0 s"
 
 
 def test_a_cell_that_broke_from_a_reset_needs_only_one_repeat():
     grid = Simulation(space_of(only=PAUSED), when_paused(6.0), lambda _said, _job: {"follows": ""})
     assert len(grid.runs("paused")) == 2
-    assert grid.cell(*PAUSED).state == CellState.BROKEN
+    assert grid.cell(*PAUSED).state == CellState.FAILED
 
 
 def test_an_outage_that_begins_just_before_the_heal_is_measured_by_holding_the_fault():
@@ -78,7 +82,7 @@ def test_an_outage_that_begins_just_before_the_heal_is_measured_by_holding_the_f
         return {"void": "undecided", "failures": {}, "cost": FaultCost(during=outage)}
 
     grid = Simulation(space_of(only=PAUSED), when_paused(23.0), begins_late)
-    assert grid_words.cell_words(grid.cell(*PAUSED)) == "23.0 s ✗"
+    assert grid_tables.cell_words(grid.cell(*PAUSED)) == "outage 23.0 s ✗"
     assert grid.summary.verdict == "fail"
 
 
@@ -92,15 +96,15 @@ def test_two_holders_that_last_until_the_heal_are_confirmed_with_a_longer_fault(
         return {"two_holders_s": length_s, "stayed_down": True, **verdict}
 
     grid = Simulation(space_of(only=["lb/keepalived", "crashed"]), changed=two_holders)
-    assert grid.cell("lb/keepalived", "crashed").state == CellState.BROKEN
+    assert grid.cell("lb/keepalived", "crashed").state == CellState.FAILED
 
 
 def test_a_unit_that_is_slow_to_stop_is_measured_by_holding_the_fault():
     def slow(said, job):
-        return {"was_still_stopping": "stopped" in said and not job.heal_from_s}
+        return {"was_still_stopping": "stopped" in said and not job.options.heal_from_s}
 
     space = space_of(only=["lb/haproxy", "stopped"])
-    grid = Simulation(space, lambda _said, job: 2.0 if job.heal_from_s else 0.0, slow)
+    grid = Simulation(space, lambda _said, job: 2.0 if job.options.heal_from_s else 0.0, slow)
     assert grid.cell("lb/haproxy", "stopped").text == "2.0 s"
 
 
@@ -112,17 +116,17 @@ def test_a_reboot_is_repeated_for_longer_if_its_host_is_slow_to_shut_down(shutdo
         return {}
 
     grid = Simulation(space_of(only=["cache", "rebooted"]), changed=slow)
-    assert grid.cell("cache", "rebooted").state == CellState.HELD
-    assert [job.heal_from_s for job in grid.runs("rebooted")] == [None, None]
+    assert grid.cell("cache", "rebooted").state == CellState.PASSED
+    assert [job.options.heal_from_s for job in grid.runs("rebooted")] == [None, None]
 
 
 @pytest.mark.parametrize("how", ["exempt", "attached"])
 def test_no_fault_is_held_on_a_known_single_point_or_without_consent(how):
     space = space_of(site(outage={"exempt": ["lb/haproxy"] if how == "exempt" else []}), PAUSED)
-    space.profile = replace(space.profile, may_hold_faults=how != "attached")
+    space.profile = replace(space.profile, may_extend_faults=how != "attached")
     grid = Simulation(space, when_paused(FOREVER_S))
     assert {job.about.plan.faults[0].for_ms for job in grid.runs("paused")} == {8000}
-    assert grid.cell(*PAUSED).text.startswith("≥ 8.0 s")
+    assert (grid.cell(*PAUSED).longest_s, grid.cell(*PAUSED).is_cut_short) == (8.0, True)
 
 
 def test_a_cell_near_its_limit_is_repeated_at_other_moments_and_shows_the_range():
@@ -141,7 +145,7 @@ def test_a_cell_that_breaks_only_at_another_moment_is_confirmed_at_that_moment()
         return when_paused(4.5 if job.about.plan.faults[0].at_ms == 1500 else 6.0)(said, job)
 
     grid = Simulation(space_of(only=PAUSED), outage_s)
-    assert grid.cell(*PAUSED).state == CellState.BROKEN
+    assert grid.cell(*PAUSED).state == CellState.FAILED
     assert grid.summary.findings[0].faults[0].at_s == 3
 
 
@@ -149,9 +153,9 @@ def test_a_cell_that_breaks_only_at_another_moment_is_confirmed_at_that_moment()
     ("cost", "text"),
     [
         (FaultCost(), "0 s"),
-        (FaultCost(failed=40), "40 failed"),
-        (FaultCost(failed_after=2), "2 failed"),
-        (FaultCost(failed=1, after=Outage(from_s=11, to_s=12, proved_s=1)), "1 failed, then 1.0 s"),
+        (FaultCost(failed=40), "40 requests failed"),
+        (FaultCost(failed_after=2), "2 requests failed"),
+        (FaultCost(failed=1, after=Outage(from_s=11, to_s=12, proved_s=1)), "1 request failed, then 1.0 s"),
     ],
 )
 def test_a_cell_says_0_s_only_if_no_request_failed(cost, text):
@@ -161,11 +165,41 @@ def test_a_cell_says_0_s_only_if_no_request_failed(cost, text):
     )
 
 
-def test_a_failure_after_other_cells_is_a_finding_but_the_cell_shows_its_own_outage():
+@pytest.mark.parametrize(
+    ("fields", "text"),
+    [
+        ({"failures": {"not whole": "A port is gone."}}, "not fully recovered"),
+        ({"failures": {"two holders": "Both."}}, "address on two hosts"),
+        ({"failures": {"check: orders are paid": "One is not."}}, "violated: orders are paid"),
+        ({"failures": {"lost writes": "Some are gone."}}, "writes lost"),
+        ({"failures": {"outage": "Too long."}, "cost": None}, "outage"),
+        (
+            {
+                "failures": {"outage": "Too long."},
+                "cost": FaultCost(after=Outage(from_s=9, to_s=16, proved_s=7)),
+            },
+            "0 s, then outage 7.0 s",
+        ),
+    ],
+)
+def test_a_failed_cell_says_what_has_failed(fields, text):
+    assert Simulation(space_of(only=PAUSED), changed=when_paused(fields, {})).cell(*PAUSED).text == text
+
+
+def test_the_legend_explains_only_the_marks_that_the_grid_has():
+    passed = Simulation(space_of(only=PAUSED))
+    failed = Simulation(space_of(only=PAUSED), when_paused(FOREVER_S), number=2)
+    assert list(grid_tables.marks(passed.summary.grid)) == []
+    marks = list(grid_tables.marks(failed.summary.grid))
+    assert marks[:2] == [grid_tables.TIMES, grid_tables.CUT_SHORT]
+    assert [line.partition(":")[0] for line in marks[2:]] == ["outage"]
+
+
+def test_a_failure_after_other_cells_is_a_finding_and_the_cell_says_what_failed():
     grid = Simulation(
         space_of(only=PAUSED), lambda said, job: when_paused(7.0 if job.chain > 1 else 1.0)(said, job)
     )
-    assert grid_words.cell_words(grid.cell(*PAUSED)) == "1.0 s ✗?"
+    assert grid_tables.cell_words(grid.cell(*PAUSED)) == "outage 7.0 s, only after other faults ✗?"
     (finding,) = grid.summary.findings
     assert (finding.rate.runs, finding.retried.runs, finding.retried.failed) == (0, 1, 0)
     assert "after other cells" in words.terminal_text(grid.summary, "runs/r")
@@ -177,7 +211,7 @@ def test_an_outage_that_began_before_the_fault_fails_the_grid_but_not_the_cell()
         return {"began_in_outage": True, "failures": {"outage": "It was down."}} if is_first else {}
 
     grid = Simulation(space_of(only=PAUSED), changed=down_before)
-    assert (grid.cell(*PAUSED).state, grid.runs("paused")[-1].chain) == (CellState.HELD, 1)
+    assert (grid.cell(*PAUSED).state, grid.runs("paused")[-1].chain) == (CellState.PASSED, 1)
     assert [finding.cause for finding in grid.summary.findings] == [()]
 
 
@@ -187,13 +221,13 @@ def starved(said, _job):
 
 def test_a_failure_on_a_starved_machine_is_repeated_last_alone_and_from_a_reset():
     grid = Simulation(space_of(only=["lb/haproxy"]), changed=starved, labs=1)
-    assert [(job.runs_alone, job.chain == 1) for job in grid.runs("paused")] == [
+    assert [(job.options.runs_alone, job.chain == 1) for job in grid.runs("paused")] == [
         (False, False),
         *[(True, True)] * 2,
     ]
     assert grid.jobs[-2:] == grid.runs("paused")[1:]
-    assert (grid.cell(*PAUSED).state, grid.summary.verdict) == (CellState.UNDECIDED, "unknown")
-    assert "1 undecided" in grid_words.terminal_text(grid.summary)
+    assert (grid.cell(*PAUSED).state, grid.summary.verdict) == (CellState.INCONCLUSIVE, "unknown")
+    assert "1 inconclusive" in grid_tables.terminal_text(grid.summary)
     assert 'class="undecided"' in publish.page(grid.summary, grid.folder)
 
 
@@ -202,8 +236,8 @@ def test_a_short_outage_that_waiting_may_explain_is_decided_by_a_longer_fault_be
         return starved(said, job) if "for 8.00 s" in said else {}
 
     grid = Simulation(space_of(only=PAUSED), when_paused(FOREVER_S), starved_if_short)
-    assert grid.cell(*PAUSED).state == CellState.BROKEN
-    assert not any(job.runs_alone for job in grid.jobs)
+    assert grid.cell(*PAUSED).state == CellState.FAILED
+    assert not any(job.options.runs_alone for job in grid.jobs)
 
 
 def test_a_cell_that_held_is_undecided_if_its_repeats_fail_on_a_starved_machine():
@@ -211,7 +245,7 @@ def test_a_cell_that_held_is_undecided_if_its_repeats_fail_on_a_starved_machine(
         return starved(said, job) if "at 1.50 s" not in said else {}
 
     grid = Simulation(space_of(only=PAUSED), when_paused(4.0), starved_later)
-    assert (grid.cell(*PAUSED).state, grid.summary.verdict) == (CellState.UNDECIDED, "unknown")
+    assert (grid.cell(*PAUSED).state, grid.summary.verdict) == (CellState.INCONCLUSIVE, "unknown")
 
 
 @pytest.mark.parametrize("only", ["disk full", "cache and lb"])
@@ -231,7 +265,7 @@ def test_a_failure_without_any_fault_is_one_finding():
 def test_an_accepted_failure_is_shown_and_is_no_finding():
     accepted = [{"failure": "outage", "fault": "process", "reason": "It is known."}]
     grid = Simulation(space_of(site(accepted_failures=accepted), PAUSED), when_paused(6.0))
-    assert (grid.cell(*PAUSED).state, grid.summary.verdict) == (CellState.BROKEN, "pass")
+    assert (grid.cell(*PAUSED).state, grid.summary.verdict) == (CellState.FAILED, "pass")
 
 
 @pytest.mark.parametrize(
@@ -260,7 +294,7 @@ def test_a_first_reset_that_fails_is_repeated_even_if_no_cell_needs_one():
         return {"cold_start": ColdStart(problem="its load fails")} if is_reset else {}
 
     grid = Simulation(space_of(only=["cold start"]), changed=never_comes_back, labs=1)
-    assert grid.cell("all hosts", "cold start").state == CellState.BROKEN
+    assert grid.cell("all hosts", "cold start").state == CellState.FAILED
 
 
 def test_the_playbooks_begin_at_once_and_a_lab_that_is_reset_anyway_gets_the_repeats():
@@ -299,7 +333,7 @@ def test_an_interrupted_grid_resumes_to_the_same_cells_and_findings(seed):
     assert first.summary.ended_early
     rest = Simulation(space_of(only=only), when_paused(35.0, 3.0), seed=seed)
     assert len(first.jobs) + len(rest.jobs) == len(whole.jobs)
-    assert grid_words.terminal_text(rest.summary) == grid_words.terminal_text(whole.summary)
+    assert grid_tables.terminal_text(rest.summary) == grid_tables.terminal_text(whole.summary)
     assert [finding.cells for finding in rest.summary.findings] == [whole.summary.findings[0].cells]
 
 
@@ -327,15 +361,15 @@ def test_only_takes_rows_and_columns_as_people_type_them(only, cells):
     assert cells_for(*only) == cells
 
 
-def test_only_broken_takes_the_cells_that_failed_the_last_time():
-    with pytest.raises(InputError, match="only: given broken, but runs has no grid of own"):
-        space_of(only=["broken"])
+def test_only_failed_takes_the_cells_that_failed_the_last_time():
+    with pytest.raises(InputError, match="only: given failed, but runs has no grid of own"):
+        space_of(only=["failed"])
     earlier = Simulation(space_of(only=["paused"]), when_paused(6.0))
-    assert space_of(only=["broken"]).selection.cells == [tuple(PAUSED)]
+    assert space_of(only=["failed"]).selection.cells == [tuple(PAUSED)]
     (earlier.folder / "episodes.jsonl").unlink()
-    assert cells_for("broken") == {"lb/haproxy paused"}
-    with pytest.raises(InputError, match="no cell is broken"):
-        space_of(only=["broken"])
+    assert cells_for("failed") == {"lb/haproxy paused"}
+    with pytest.raises(InputError, match="no cell has failed"):
+        space_of(only=["failed"])
 
 
 @pytest.mark.parametrize(
@@ -371,9 +405,10 @@ def test_equal_servers_have_no_grid():
 
 @pytest.mark.parametrize(("failures", "state"), [({}, "held"), ({"lost writes": "Some are gone."}, "broken")])
 def test_a_cell_shows_its_lost_writes_and_breaks_only_if_they_are_not_allowed(failures, state):
-    lost = {"lost": 193, "losses": [Loss(count=193, from_s=2, to_s=26.1)], "failures": failures}
+    loss = Loss(count=193, from_s=2, to_s=26.1, is_allowed=not failures)
+    lost = {"lost": 193, "losses": [loss], "failures": failures}
     space = space_of(site(load="redis://10.1.0.100"), only=PAUSED)
     grid = Simulation(space, when_paused(2.0), when_paused(lost, {}))
     (cell,) = [cell for cell in grid.summary.grid.cells if cell.longest_s]
-    assert (cell.text, cell.state) == ("2.0 s, 193 lost in 24.1 s", state)
+    assert (cell.text, cell.state) == ("2.0 s, 193 writes lost in 24.1 s", state)
     assert grid.summary.reads_back

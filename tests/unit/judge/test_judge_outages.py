@@ -93,7 +93,7 @@ def cost(plan, columns):
 
 def test_failing_over_and_failing_back_are_shown_apart():
     words = cost(plan_with(), at_rate(down((4, 7.3), (21, 24.5))))
-    assert words == "3.3 s, 165 requests failed; after the heal 3.5 s, 175 requests failed"
+    assert words == "3.3 s, 165 requests failed; after the fault 3.5 s, 175 requests failed"
 
 
 @pytest.mark.parametrize(
@@ -142,7 +142,7 @@ def test_a_run_says_so_if_it_does_not_judge_the_outage_that_the_system_allows(pr
 def test_an_outage_after_the_heal_fails_the_criterion_too():
     criterion = judged(plan_with(), at_rate(down((4, 5), (21, 27))))
     assert (criterion.verdict, criterion.actual) == ("fail", 6)
-    assert "after the heal of fault hit" in criterion.reason
+    assert "after the fault of fault hit" in criterion.reason
 
 
 @pytest.mark.parametrize(("to_s", "length"), [(12.74, "8.8"), (9.02, "5.1"), (9.1, "5.1")])

@@ -11,10 +11,10 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.workload import all_workloads
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.anomaly_kinds import KINDS
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import (
-    LOG_ERROR,
     OUTAGE,
     SERVER_DOWN,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.kind import log_error_key
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.tests.bench import operators
 from ansible_collections.foundation.testbed.tests.bench.bugs import Result, Row, all_rows, cells
@@ -38,7 +38,7 @@ def test_a_row_names_a_workload_a_promise_and_kinds_that_exist(project, row):
     workload = row.scenario["workload"]
     assert workload["type"] in read_system(row.cluster).workloads
     assert workload.get("promise") in (None, *all_workloads()[workload["type"]].promises)
-    in_logs = (f"{LOG_ERROR} {each}" for each in read_system(row.cluster).log_errors)
+    in_logs = (log_error_key(each) for each in read_system(row.cluster).log_errors)
     assert set(row.kinds) <= {*KINDS, OUTAGE, SERVER_DOWN, *in_logs}
     assert bool(row.kinds) != row.id.startswith("control-")
 

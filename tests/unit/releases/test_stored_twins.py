@@ -3,8 +3,8 @@
 """The files that a release wrote for a twin still work, and its runs, grids and findings still open.
 
 Each archive in `twins/` is the example site with its four mistakes after `new`, `up` and a run on containers,
-without the HTML pages. `0.22.1.tar.xz`, of the commit bd8f4e64, also has a search with a grid and one without.
-`0.28.4.tar.xz`, of 3afe77ac, has a whole grid with the runs of its findings, and a copy of its `campaign.json`.
+without the HTML pages. `0.22.1.tar.xz`, of the commit bd8f4e64, also has a search with a grid and one
+without. `0.28.4.tar.xz`, of 3afe77ac, has a whole grid with the runs of its findings, and a baseline.
 """
 
 from __future__ import annotations

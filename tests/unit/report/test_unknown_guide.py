@@ -10,7 +10,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.exit_status import ExitStatus
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import judge
 from ansible_collections.foundation.testbed.plugins.plugin_utils.manual import UNKNOWN_GUIDE
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
+    SearchCampaign,
+)
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import space_of, summary_of
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
 
@@ -29,6 +31,6 @@ def test_a_run_names_the_guide_in_the_terminal_and_the_report(tmp_path, is_unkno
 
 
 def test_a_search_that_ended_early_names_the_guide_in_the_terminal_and_the_report(tmp_path):
-    summary = summary_of(Campaign(space_of(3)), ended_early="It was interrupted.")
+    summary = summary_of(SearchCampaign(space_of(3)), ended_early="It was interrupted.")
     for text in (words.terminal_text(summary, "runs/r"), publish.page(summary, tmp_path)):
         assert str(UNKNOWN_GUIDE) in text

@@ -26,7 +26,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.site_map.buildi
     under_load,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.site_map.looks import Look
-from ansible_collections.foundation.testbed.plugins.plugin_utils.site_map.words import WAY, flow_lines
+from ansible_collections.foundation.testbed.plugins.plugin_utils.site_map.words import (
+    REQUEST_PATH,
+    flow_lines,
+)
 from ansible_collections.foundation.testbed.tests.support.site_maps import end, link, request, site_map
 from pydantic import ValidationError
 
@@ -176,7 +179,7 @@ def test_a_look_is_bounded_and_its_names_are_printable():
 
 def test_hosts_with_the_same_calls_share_a_line_in_the_order_of_a_request():
     flows = [request("lb/proxy", "w2/app"), request("lb/proxy", "w1/app"), request("load", "lb/proxy")]
-    lines = flow_lines(site_map([], flows), {})[WAY]
+    lines = flow_lines(site_map([], flows), {})[REQUEST_PATH]
     assert [line.text for line in lines] == ["load → lb/proxy:80", "lb/proxy → w1, w2/app:80"]
 
 

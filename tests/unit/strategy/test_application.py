@@ -8,13 +8,16 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import words
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
+    SearchCampaign,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.totals import Totals
 from ansible_collections.foundation.testbed.tests.support.applications import application
+from ansible_collections.foundation.testbed.tests.support.outcomes import flat_outcome
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import simulate, summary_of
 
 pytestmark = pytest.mark.usefixtures("project")
@@ -23,8 +26,8 @@ USED = [("app-1", "main-db"), ("app-2", "main-db"), ("app-1", "queue")]
 
 def searched(runs, seen=(), **keys):
     cluster = application(**keys)
-    campaign = Campaign(build_space(read_subject("own", cluster, None), cluster))
-    outcome = Outcome(connections=USED, seen=dict(seen), timing=Timing(restart_s=0.3))
+    campaign = SearchCampaign(build_space(read_subject("own", cluster, None), cluster))
+    outcome = flat_outcome(connections=USED, seen=dict(seen), timing=Timing(restart_s=0.3))
     return campaign, [each.plan.faults for each in simulate(campaign, lambda _episode: outcome, runs, labs=1)]
 
 
@@ -39,8 +42,8 @@ def test_single_faults_on_each_service_and_connection_come_first():
 def test_a_scenario_with_its_own_faults_tries_them_on_each_service_instead_of_the_grid():
     cluster = application()
     Path("s.yml").write_text("{name: s, system: own, search: {faults: [kill, cut]}}")
-    campaign = Campaign(build_space(read_subject("s.yml", cluster, None), cluster))
-    outcome = Outcome(connections=USED, timing=Timing(restart_s=0.3))
+    campaign = SearchCampaign(build_space(read_subject("s.yml", cluster, None), cluster))
+    outcome = flat_outcome(connections=USED, timing=Timing(restart_s=0.3))
     _measuring, *episodes = simulate(campaign, lambda _episode: outcome, 7, labs=1)
     assert [episode.plan.faults[0].variant for episode in episodes] == ["kill"] * 4 + ["cut"] * 2
     assert "faults on 4 of 4 services and 2 of 2 connections" in words.progress(summary_of(campaign))
@@ -49,7 +52,7 @@ def test_a_scenario_with_its_own_faults_tries_them_on_each_service_instead_of_th
 def test_without_outages_the_power_of_each_service_is_cut_with_and_without_a_sync():
     cluster = application()
     Path("s.yml").write_text("{name: s, system: own, search: {faults: [crash]}}")
-    campaign = Campaign(build_space(read_subject("s.yml", cluster, None), cluster))
+    campaign = SearchCampaign(build_space(read_subject("s.yml", cluster, None), cluster))
     episodes = simulate(campaign, lambda _episode: Outcome(), 8, labs=1)
     cuts = [campaign.scenario(episode)["conditions"][0] for episode in episodes]
     assert {episode.trial.purpose for episode in episodes} == {"single"}

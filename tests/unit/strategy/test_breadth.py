@@ -10,7 +10,6 @@ from unittest.mock import Mock
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.beginning import new_summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.search import Search
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.chains import draw_length
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.durations import needed_ms
@@ -21,6 +20,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fittin
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.real_times import (
     Window,
     with_real_times,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
+    SearchCampaign,
 )
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     SEVEN,
@@ -42,12 +44,12 @@ def cuts_power(plan):
 
 @pytest.fixture(scope="module")
 def with_an_easy_bug():
-    campaign = Campaign(SPACE)
+    campaign = SearchCampaign(SPACE)
     return campaign, simulate(campaign, system_with(lost=cuts_power), 120, labs=1)
 
 
 def test_random_plans_single_faults_and_crash_points_all_follow_the_measuring_at_once():
-    episodes = simulate(Campaign(space_of(cluster=SWEPT)), system_with(), 12, labs=1)[:5]
+    episodes = simulate(SearchCampaign(space_of(cluster=SWEPT)), system_with(), 12, labs=1)[:5]
     assert [episode.trial.purpose for episode in episodes] == [
         "measure",
         "measure",
@@ -105,7 +107,7 @@ def test_a_known_cause_is_drawn_less_often_but_still_is(with_an_easy_bug):
 
 def test_the_variants_that_chance_has_left_out_are_tried_after_a_finding_too():
     space = space_of(cluster=SWEPT | {"allow_outages": True}, seed=2, search={"crash_points": False})
-    campaign = Campaign(space)
+    campaign = SearchCampaign(space)
     simulate(campaign, system_with(lost=cuts_power), 50, labs=1)
     assert campaign.findings
     assert [name for name in space.variants if not campaign.totals.proved[name]] == []
@@ -147,7 +149,7 @@ def test_a_fault_follows_an_outage_unless_an_operator_must_help_first(with_step,
 
 def test_one_power_cut_of_all_nodes_follows_a_reset():
     space = space_of(cluster={"allow_outages": True, "chaining": ["etcd"]})
-    episodes = simulate(Campaign(space), system_with(), 20, labs=1)
+    episodes = simulate(SearchCampaign(space), system_with(), 20, labs=1)
     (unchained,) = (episode.plan for episode in episodes if draw_length(space, episode) == 1)
     assert [fault.variant for fault in unchained.faults] == ["crash-all"]
 

@@ -5,7 +5,10 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import grid_words, words
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
+    grid_tables,
+    words,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.stored_episode import StoredEpisode
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Doubt
@@ -13,20 +16,22 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.calls 
     CountedCall,
     valid_calls,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.coverage import not_drawn
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import (
     build_space,
     leave_out,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.plan_words import (
     fault_words,
     plan_words,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
+    SearchCampaign,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
 from ansible_collections.foundation.testbed.tests.support.applications import application
+from ansible_collections.foundation.testbed.tests.support.outcomes import flat_outcome
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     simulate,
     space_of,
@@ -40,13 +45,13 @@ LOST = 'app → main_db: the reply to "UPDATE t" lost'
 
 def searched(runs, bug="none", missing="none", shard=(1, 1), labs=1):
     cluster = application()
-    campaign = Campaign(build_space(read_subject("own", cluster, None), cluster), shard)
+    campaign = SearchCampaign(build_space(read_subject("own", cluster, None), cluster), shard)
     nodes = cluster.service_nodes()
     calls = [CountedCall(node, nodes["main_db"][0], name, 40) for node in nodes["app"] for name in NAMES]
 
     def system(episode):
         refused = [fault.id for fault in episode.plan.faults if missing in fault_words(fault, campaign.space)]
-        return Outcome(
+        return flat_outcome(
             failures={"lost": "Lost."} if bug in plan_words(episode.plan, campaign.space) else {},
             void=Doubt.UNREACHED if refused else "",
             refused=refused,
@@ -59,7 +64,7 @@ def searched(runs, bug="none", missing="none", shard=(1, 1), labs=1):
 
 def column(campaign, title="reply lost"):
     cells = (cell for cell in campaign.calls.results if cell.column == title)
-    return {cell.row.partition(": ")[2]: grid_words.cell_words(cell) for cell in cells}
+    return {cell.row.partition(": ")[2]: grid_tables.cell_words(cell) for cell in cells}
 
 
 @pytest.mark.parametrize("labs", [1, 2])
@@ -67,7 +72,7 @@ def test_a_failure_is_narrowed_to_its_call_and_reported_with_it(labs):
     campaign, _episodes = searched(24, LOST.partition(" ")[2], labs=labs)
     (finding,) = summary_of(campaign).findings
     assert [fault.words for fault in finding.faults] == [LOST]
-    assert [column(campaign)[name] for name in NAMES[1:]] == ["held", "data loss ✗", "held"]
+    assert [column(campaign)[name] for name in NAMES[1:]] == ["passed", "writes lost ✗", "passed"]
 
 
 def test_the_finding_of_a_call_is_certified_without_shrinking():
@@ -79,13 +84,13 @@ def test_the_finding_of_a_call_is_certified_without_shrinking():
 def test_the_replies_to_writes_are_lost_first_and_then_every_cell_is_tried():
     campaign, episodes = searched(110)
     assert [dict(fault.extra_parameters)["call"] for fault in episodes[2].plan.faults] == list(NAMES[1:])
-    assert [cell.text for cell in campaign.calls.results] == ["held"] * 20
+    assert [cell.text for cell in campaign.calls.results] == ["passed"] * 20
     assert summary_of(campaign).verdict == "pass"
 
 
 def test_a_call_that_does_not_come_again_is_not_tried_and_does_not_hold_up_the_others():
     campaign, _episodes = searched(20, missing="COMMIT")
-    assert [column(campaign)[name] for name in NAMES[1:]] == ["held", "held", "not reached"]
+    assert [column(campaign)[name] for name in NAMES[1:]] == ["passed", "passed", "not reached"]
 
 
 def test_no_call_is_blamed_for_a_failure_that_needs_no_fault():
@@ -105,7 +110,7 @@ def test_a_resumed_search_has_the_same_table():
 
 def test_shards_divide_the_calls():
     tried = [column(searched(12, shard=(number, 2))[0])["COMMIT"] for number in (1, 2)]
-    assert sorted(tried) == ["held", grid_words.NOT_TRIED]
+    assert sorted(tried) == ["passed", grid_tables.NOT_TRIED]
 
 
 def test_equal_servers_have_their_calls_broken_only_on_request():

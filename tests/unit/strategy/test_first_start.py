@@ -11,7 +11,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.beginning import new_summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.search import Search
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.stored_episode import StoredPlan
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.chains import replays
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.durations import sample_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.episode_scenario import scenario_of
@@ -20,6 +19,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.first_
     synced_first,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
+    SearchCampaign,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.trial import Episode, Trial
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     simulate,
@@ -40,7 +42,7 @@ def test_a_system_that_syncs_neither_its_first_start_nor_its_writes_has_two_find
         "server down": lambda plan: cuts_a_majority(plan) and risks_first_start(plan, SPACE),
         "lost": lambda plan: cuts_a_majority(plan) and not risks_first_start(plan, SPACE),
     }
-    campaign = Campaign(SPACE)
+    campaign = SearchCampaign(SPACE)
     simulate(campaign, system_with(**bugs), 120, labs=1)
     cuts = {
         finding.kind: scenario_of(finding.plan, 1, SPACE)["conditions"][0] for finding in campaign.findings

@@ -14,12 +14,15 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.beginn
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.merging import merge
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.search import Search
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.hangs import after_second_wait
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
     UNHEALTHY,
     Outcome,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
+    SearchCampaign,
+)
+from ansible_collections.foundation.testbed.tests.support.outcomes import flat_outcome
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     simulate,
     space_of,
@@ -31,10 +34,10 @@ from hypothesis import strategies as st
 
 SPACE = space_of(search={"max_faults": 2, "faults": ["isolate", "kill"]})
 PASS, BROKEN = Outcome(), Outcome(void=UNHEALTHY, reason="Why.")
-QUIET = Outcome(void="no answer", reason="<script>Unread.", was_asked_again=True)
-FULL = Outcome(void="starved machine", reason="Unread.", was_asked_again=True)
-ANSWERED = Outcome(was_asked_again=True)
-STUCK = Outcome(failures={"no answer": "Hung."}, was_asked_again=True)
+QUIET = flat_outcome(void="no answer", reason="<script>Unread.", was_asked_again=True)
+FULL = flat_outcome(void="starved machine", reason="Unread.", was_asked_again=True)
+ANSWERED = flat_outcome(was_asked_again=True)
+STUCK = flat_outcome(failures={"no answer": "Hung."}, was_asked_again=True)
 
 
 def system_that(*outcomes, at=1):
@@ -54,7 +57,7 @@ def search(folder, system, episodes, shard=(1, 1)):
     ("outcome", "verdict"), [(ANSWERED, "pass"), (QUIET, "unknown"), (FULL, "unknown"), (STUCK, "fail")]
 )
 def test_no_number_of_later_passes_explains_a_hang(outcome, verdict):
-    campaign = Campaign(SPACE)
+    campaign = SearchCampaign(SPACE)
     simulate(campaign, system_that(outcome), 60, labs=1)
     assert summary_of(campaign).verdict == verdict
 
@@ -112,7 +115,7 @@ def test_the_records_of_a_hang_cannot_be_outside_its_shard(tmp_path):
     st.integers(1, 3),
 )
 def test_a_pass_has_no_open_hang_and_a_replay_ends_in_the_same_state(outcomes, labs):
-    campaign, replayed = Campaign(SPACE), Campaign(SPACE)
+    campaign, replayed = SearchCampaign(SPACE), SearchCampaign(SPACE)
     for episode in simulate(campaign, system_that(*outcomes), 40, labs):
         replayed.record(episode)
     assert replayed.hangs.open == campaign.hangs.open

@@ -8,7 +8,6 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import LEADER
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
@@ -16,7 +15,11 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.pace i
     MAX_BEYOND_FAILOVER_MS,
     measured_pace,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
+    SearchCampaign,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing, observe
+from ansible_collections.foundation.testbed.tests.support.outcomes import flat_outcome
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import space_of
 from hypothesis import given
 from hypothesis import strategies as st
@@ -30,7 +33,7 @@ def reacting(failover_s, restart_s):
 
     def run(episode):
         (fault, *_others), plan = episode.plan.faults, episode.plan
-        return Outcome(
+        return flat_outcome(
             timing=Timing(
                 answers_s=2.0,
                 failover_s=failover_s if fault.for_ms > 1000 * failover_s else None,
@@ -42,7 +45,7 @@ def reacting(failover_s, restart_s):
 
 
 def measured(system, space=SPACE, left_s=1200):
-    campaign, episodes = Campaign(space), []
+    campaign, episodes = SearchCampaign(space), []
     while (episode := campaign.next_episode([], left_s)).trial.purpose == "measure":
         episodes.append(episode.model_copy(update={"outcome": system(episode)}))
         campaign.record(episodes[-1])
@@ -144,7 +147,7 @@ def test_without_a_leader_a_failover_ends_when_the_other_nodes_answer_again():
 
 
 def test_a_deployment_in_the_first_episode_does_not_end_the_measuring():
-    campaign = Campaign(SPACE)
+    campaign = SearchCampaign(SPACE)
     first = campaign.next_episode([], 600)
     campaign.record(first.model_copy(update={"outcome": reacting(8, 2)(first), "took_s": 200}))
     assert campaign.next_episode([], 400).trial.purpose == "measure"

@@ -15,16 +15,14 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgeme
     Judgement,
     note,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.kind import Kind
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import ServerExit
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_folder import run_name
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import (
     RunRecords,
     read_run,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
-    finding_name,
-    outcome_of,
-)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome_verdict import outcome_of
 from ansible_collections.foundation.testbed.tests.support import small_run
 from ansible_collections.foundation.testbed.tests.support.machine_load import FULL, IDLE, STARVED, readings
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
@@ -96,18 +94,18 @@ def test_faults_in_another_order_make_an_episode_void_and_other_exits_are_counte
     results.judgements.append(note("Fault a began after fault b.", Doubt.OUT_OF_ORDER))
     results.exits = [ServerExit(node="n1", server="db", count=3, verdict="pass", reason="It exited.")]
     outcome = outcome_of(results, records)
-    assert (outcome.void, outcome.exits, outcome.failures) == ("faults out of order", 3, {})
+    assert (outcome.void, outcome.search.exits, outcome.failures) == ("faults out of order", 3, {})
 
 
 def test_an_exploring_episode_keeps_the_real_times_of_faults_in_another_order(folder):
     results, records = judge(folder, plant=False)
     records.run["exploring"] = True
-    assert not outcome_of(results, records).real_times
+    assert not outcome_of(results, records).search.real_times
     (fault,) = results.faults
     fault.out_of_order = "Fault a began after fault b."
     results.judgements.append(note(fault.out_of_order, Doubt.OUT_OF_ORDER))
     outcome = outcome_of(results, records)
-    assert not outcome.void and outcome.real_times[fault.id] == pytest.approx((2000, 12_000), abs=50)
+    assert not outcome.void and outcome.search.real_times[fault.id] == pytest.approx((2000, 12_000), abs=50)
 
 
 def test_only_a_failure_that_starvation_has_excused_is_suspected(folder):
@@ -177,8 +175,8 @@ def test_a_full_stop_in_the_name_of_a_check_does_not_end_its_headline():
     [("check: Заказ не потерян", "заказ-не-потерян"), ("check: ../a b", "a-b"), ("lost", "data-loss")],
 )
 def test_a_finding_is_named_in_the_letters_of_its_check(kind, name):
-    assert finding_name(kind) == name
+    assert Kind.read(kind).slug == name
 
 
 def test_a_finding_with_such_a_name_can_be_run():
-    assert parse_run_name(run_name(f"shop-{finding_name('check: Größe stimmt')}", datetime.now(UTC)))
+    assert parse_run_name(run_name(f"shop-{Kind.read('check: Größe stimmt').slug}", datetime.now(UTC)))

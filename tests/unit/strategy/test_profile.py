@@ -11,7 +11,6 @@ from pathlib import Path
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy import profile
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.profile import (
     APPLICATION,
@@ -20,6 +19,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.profil
     Shares,
     StageName,
     choose_profile,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
+    SearchCampaign,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.tests.support.applications import application
@@ -48,7 +50,7 @@ def purposes(**changes):
     cluster = application()
     space = build_space(read_subject("own", cluster, None), cluster)
     space.profile = replace(APPLICATION, **changes)
-    return [episode.trial.purpose for episode in simulate(Campaign(space), system_with(), 20, labs=1)]
+    return [episode.trial.purpose for episode in simulate(SearchCampaign(space), system_with(), 20, labs=1)]
 
 
 def files_with(pattern):

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import finding_words, words
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.certificates import certificates
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.chains import draw_length, replays
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.durations import sample_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
@@ -14,6 +13,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_
     FaultPlan,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
+    SearchCampaign,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.trial import Episode, Trial
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     space_of,
@@ -55,7 +57,7 @@ def test_only_episodes_that_search_a_system_which_allows_it_form_chains():
 
 def test_a_failure_that_needs_an_earlier_episode_is_replayed_shrunk_and_certified():
     earlier = [(name, PASSED) for name in ("cut", "mute", "kill", "pause", "deafen")]
-    campaign = chain_of(Campaign(SPACE), *earlier, ("isolate", LOST))
+    campaign = chain_of(SearchCampaign(SPACE), *earlier, ("isolate", LOST))
     system = system_with(lost=lambda plan: {"kill", "isolate"} <= {each.variant for each in plan.faults})
     finding, rows = worked_out(campaign, system)
     assert [each.id for each in finding.faults if finding.needs(each)] == ["kill-1", "isolate-4"]
@@ -65,18 +67,18 @@ def test_a_failure_that_needs_an_earlier_episode_is_replayed_shrunk_and_certifie
 
 
 def test_a_plan_that_fails_alone_is_not_replayed():
-    campaign = chain_of(Campaign(SPACE), ("kill", PASSED), ("isolate", LOST))
+    campaign = chain_of(SearchCampaign(SPACE), ("kill", PASSED), ("isolate", LOST))
     finding, rows = worked_out(campaign, system_with(lost=lambda plan: len(plan.faults)))
     assert finding.replayed == 1 and "chain" not in rows
 
 
 def test_a_failure_that_never_returns_names_its_chain():
-    campaign = chain_of(Campaign(SPACE), ("kill", PASSED), ("pause", PASSED), ("isolate", LOST))
+    campaign = chain_of(SearchCampaign(SPACE), ("kill", PASSED), ("pause", PASSED), ("isolate", LOST))
     assert worked_out(campaign, system_with())[1]["chain"] == "it failed after 2 episodes without a reset"
 
 
 def test_the_bound_of_a_pass_counts_chains():
-    campaign, void = Campaign(SPACE), Outcome(void="no leader to hit")
+    campaign, void = SearchCampaign(SPACE), Outcome(void="no leader to hit")
     for first in (PASSED, void, PASSED):
         chain_of(campaign, ("kill", first), *[("kill", PASSED)] * 7)
     text = words.terminal_text(summary_of(campaign, min_episodes=1), "f")

@@ -20,8 +20,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgeme
     NO_ANSWER,
     SERVER_DOWN,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
+    SearchCampaign,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.own_tests import OwnTests
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     simulate,
@@ -42,7 +44,7 @@ def having(*variants):
 
 
 def searched(system, runs=45, shard=(1, 1)):
-    campaign = Campaign(SPACE, shard)
+    campaign = SearchCampaign(SPACE, shard)
     episodes = simulate(campaign, system, runs, labs=1)
     while campaign.accepting.wants_runs:
         episodes += simulate(campaign, system, 1, labs=1)
@@ -119,7 +121,7 @@ def test_a_wrong_entry_is_refused(key, given):
 @pytest.mark.parametrize(
     ("repeat", "verdict", "listed"),
     [
-        (Outcome(failures={"lost": "Lost."}), "fail", "data-loss: Lost"),
+        (Outcome(failures={"lost": "Lost."}), "fail", "Acknowledged writes are lost\n  Lost"),
         (Outcome(), "pass", "79 of 79 writes were lost. A repeat did not show it."),
         (STARVED, "unknown", "79 of 79 writes were lost. No repeat could be judged"),
     ],
@@ -149,6 +151,6 @@ def test_such_a_failure_is_listed_if_the_time_runs_out():
 @pytest.mark.parametrize("name", ["all-is-paid", "violated: all is paid"])
 def test_a_check_is_accepted_by_any_name_that_a_search_has_printed(name):
     tests = OwnTests(accepted_failures=[ENTRY | {"failure": name}])
-    campaign = Campaign(space_of(cluster={"own_tests": {"etcd": tests}}), (1, 1))
+    campaign = SearchCampaign(space_of(cluster={"own_tests": {"etcd": tests}}), (1, 1))
     simulate(campaign, system_with(**{"check: all is paid": having("crash")}), 45, labs=1)
     assert summary_of(campaign, (1, 1)).accepted[0].seen and not campaign.findings

@@ -23,10 +23,12 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.publis
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.stored_episode import StoredEpisode
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Doubt
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.coverage import not_drawn
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fitting import fits
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
+    SearchCampaign,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.series import is_series, pinned_hits
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.sweep.sweep_results import (
     SweepResults,
@@ -99,7 +101,7 @@ def server(*needed, rate=1.0, seed=0, also=lambda _plan: True):
         for fault in episode.plan.faults:
             if is_series(fault):
                 rounds = run_series(fault)
-                outcome.traced[fault.id] = Traced(
+                outcome.search.traced[fault.id] = Traced(
                     hits=list(map(str, rounds.hits)), seen=sorted(map(str, rounds.seen))
                 )
                 reached |= {(hit.point, hit.occurrence) for hit in rounds.hits}
@@ -115,7 +117,7 @@ def server(*needed, rate=1.0, seed=0, also=lambda _plan: True):
 
 
 def search(system, runs, labs=1):
-    campaign = Campaign(space_of(cluster=SWEPT, search=MOSTLY))
+    campaign = SearchCampaign(space_of(cluster=SWEPT, search=MOSTLY))
     return campaign, simulate(campaign, system, runs, labs)
 
 
@@ -161,7 +163,7 @@ def test_each_hit_counts_and_an_episode_without_one_is_not_void(swept, tmp_path)
 
 
 def test_a_sweep_ends():
-    sweep = Campaign(space_of(1, SWEPT | {"allow_outages": True, "actions": {}})).sweep
+    sweep = SearchCampaign(space_of(1, SWEPT | {"allow_outages": True, "actions": {}})).sweep
     for _ in range(60):
         if plan := sweep.next_plan([]):
             sweep.record(plan, server()(Episode(number=1, trial=Trial("sweep", plan), seed=1)))
@@ -180,7 +182,7 @@ def test_the_hits_of_a_void_episode_stay_untried():
 @pytest.mark.parametrize("runs", [16, 22, 40])
 def test_a_resumed_search_goes_on_where_its_sweep_and_its_bisection_were(runs):
     first, episodes = search(server((COMMON, 1)), runs, labs=3)
-    second = Campaign(space_of(cluster=SWEPT, search=MOSTLY))
+    second = SearchCampaign(space_of(cluster=SWEPT, search=MOSTLY))
     for line in (StoredEpisode.of(episode, first.space).model_dump_json() for episode in episodes):
         second.record(StoredEpisode.model_validate_json(line).episode(second.space))
     assert second.sweep.results == first.sweep.results
@@ -232,7 +234,7 @@ def test_the_leader_is_spared_once_its_kill_has_failed_alone():
 
 @pytest.mark.parametrize("trait", ["volatile", "with_recovery_step"])
 def test_the_leader_is_spared_if_the_system_cannot_survive_an_outage_by_itself(trait):
-    campaign = Campaign(space_of(cluster=SWEPT | {trait: ["etcd"]}))
+    campaign = SearchCampaign(space_of(cluster=SWEPT | {trait: ["etcd"]}))
     assert not kills_the_leader(campaign.sweep.next_plan([]))
 
 
@@ -250,7 +252,7 @@ def test_an_episode_that_an_earlier_release_stored_keeps_its_single_point():
 
 
 def test_shards_share_out_the_work():
-    shards = [Campaign(space_of(cluster=SWEPT, search=MOSTLY), (k, 2)) for k in (1, 2)]
+    shards = [SearchCampaign(space_of(cluster=SWEPT, search=MOSTLY), (k, 2)) for k in (1, 2)]
     one, other = ({episode.plan for episode in of_sweep(simulate(shard, server(), 30))} for shard in shards)
     assert one and other and not one & other
     results = [shard.sweep.results for shard in shards]
@@ -317,18 +319,20 @@ def test_damaged_files_and_changed_members_never_come_with_an_outage():
 
 
 def test_an_action_that_was_refused_has_not_been_tried():
-    campaign = Campaign(space_of(cluster=SWEPT, search={"faults": ["action"]}))
+    campaign = SearchCampaign(space_of(cluster=SWEPT, search={"faults": ["action"]}))
 
     def refusing(episode):
         ids = [each.id for each in episode.plan.faults if each.variant == "do-compact"]
-        return system_with()(episode).model_copy(update={"refused": ids})
+        outcome = system_with()(episode)
+        outcome.search.refused = ids
+        return outcome
 
     simulate(campaign, refusing, 20)
     assert summary_of(campaign).untried == ["do-compact"]
 
 
 def test_a_finding_with_one_point_does_not_go_back_to_a_series_that_fails_too():
-    campaign = Campaign(space_of(cluster=SWEPT, search=MOSTLY))
+    campaign = SearchCampaign(space_of(cluster=SWEPT, search=MOSTLY))
     system = server((RARE, 1))
     failed = []
     while not any(finding.shrinker for finding in campaign.findings):

@@ -12,7 +12,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.without
     describe_settings,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.summary import verdict_table
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import outcome_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome_verdict import outcome_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin import kernel_limits
 from ansible_collections.foundation.testbed.tests.support.small_run import judge
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run

@@ -22,6 +22,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.deployed_s
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.kept import changes_since
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.restoring import LoadTry, Restorer
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.running import Survey, Unit
+from ansible_collections.foundation.testbed.tests.support.outcomes import flat_outcome
 
 FLOATING = "10.0.0.10"
 UNITS = [
@@ -232,7 +233,7 @@ def test_an_episode_after_a_good_restore_gets_no_remark(twin_reset):
     twin, _site, playbooks = twin_reset()
     assert twin.reset("site", {}) == []
     assert twin.is_only_restored
-    assert completed(twin) == Outcome(cold_start={})
+    assert completed(twin) == flat_outcome(cold_start={})
     playbooks.assert_not_called()
 
 
@@ -242,7 +243,7 @@ def test_only_the_episode_for_which_the_playbooks_ran_gets_the_remark_and_the_fa
     playbooks.assert_called_once_with("site", {"a": 1})
     outcome = completed(twin)
     assert outcome.remarks == {REDEPLOYED: "the restored site is not healthy: app does not run on web."}
-    assert outcome.cold_start.host == "web"
+    assert outcome.site.cold_start.host == "web"
     assert completed(twin) == Outcome()
 
 

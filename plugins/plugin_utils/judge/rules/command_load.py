@@ -14,6 +14,7 @@ from ....module_utils.load.schedule import NS
 from ....module_utils.words import duration
 from ...inputs.printable import printable
 from ...records.judgement import (
+    LOAD_FAILS,
     Doubt,
     Judgement,
     undecided,
@@ -25,7 +26,6 @@ from ..evidence import RunEvidence
 from ..holdings import holdings_of
 from ..recovered import is_worth_probing, not_recovered, unchecked
 
-LOAD_FAILS = "load fails"
 # A command may be waiting for the answer to what it sent so many seconds before a fault.
 WAITING_S = 1.0
 # After a fault, a command may still be held up for so long; TCP backs off.

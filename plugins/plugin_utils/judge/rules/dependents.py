@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A unit that goes down with another one comes back with it, before the heal starts it."""
+"""A unit that goes down with another one comes back with it, before the testbed starts it."""
 
 from __future__ import annotations
 
@@ -25,15 +25,15 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
             what = f"{short_name(unit)} on {node} did not come back: it went down with fault {fault.id}"
             if fault.params.get("action") == "kill" and fault.params.get("hold"):
                 yield note(
-                    f"{what}, whose `hold` stops dependents as no real crash would. The heal started it."
+                    f"{what}, whose `hold` stops dependents as no real crash would. The testbed started it."
                 )
             elif unit not in plan.steady_units(node):
-                yield note(f"{what}. The heal started it.")
+                yield note(f"{what}. The testbed started it.")
             else:
                 yield Judgement(
                     verdict="fail",
                     summary=f"{what}, and starting the unit that it depends on did not start it.",
-                    evidence="The heal has started it since.",
+                    evidence="The testbed has started it since.",
                     title=f"{short_name(unit)} on {node} comes back",
                     subject=unit,
                     nodes=[node],

@@ -42,7 +42,7 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
 def _still_stopping(fault: JudgedFault, node: str, evidence: RunEvidence) -> str:
     """Return the note on units that were slow to stop; what they did after the load is not in the outage."""
     units = printable(joined(fault.evidence.nodes[node].figures["stopping"]))
-    sentence = f"Fault {fault.id} on {node}: systemd was still stopping {units} at the heal."
+    sentence = f"Fault {fault.id} on {node}: systemd was still stopping {units} at its end."
     for entry in evidence.records.ledger:
         is_end = (entry.get("event"), entry.get("fault"), entry.get("node")) == ("gone", fault.id, node)
         if is_end and entry.get("probe_passed") is True:

@@ -36,7 +36,7 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
         if wanted and round(period.length_s, 1) <= wanted.threshold < period.length_s:
             least = "more than "
         words = (
-            f"{overlap.old} and {overlap.new} both held {overlap.address} "
+            f"{overlap.old} and {overlap.new} both had {overlap.address} "
             f"for {least}{period.length_s:.1f} s, from {period.from_s:.1f} s"
         )
         if wanted and period.length_s > wanted.threshold:
@@ -51,7 +51,9 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
                 symptom=Symptom.SLOW,
             )
         elif wanted and _was_ended_by_a_heal(period, evidence):
-            yield undecided(f"{words}, until a heal started what had stayed down. Make the fault longer.")
+            yield undecided(
+                f"{words}, until the testbed started what had stayed down. Make the fault longer."
+            )
         elif period.length_s > WORTH_A_NOTE_S:
             yield note(f"{words}." if wanted else f"{words}. Only `longest_outage` judges that.")
 

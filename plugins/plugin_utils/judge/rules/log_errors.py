@@ -14,9 +14,9 @@ from ...records.judgement import (
     Doubt,
     Judgement,
     Symptom,
-    log_error_kind,
     undecided,
 )
+from ...records.kind import log_error_key
 from ...records.ledger_entry import Entry
 from ...records.log_lines import LogLine, journal_line
 from ..evidence import RunEvidence
@@ -42,7 +42,7 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
     if criterion.verdict == "fail":
         patterns = evidence.plan.logs.errors
         matched = [one for one in patterns if any(re.search(one, line["text"]) for line in unexcused)]
-        criterion.kinds = [log_error_kind(pattern) for pattern in matched]
+        criterion.kinds = [log_error_key(pattern) for pattern in matched]
         criterion.nodes = sorted({line["node"] for line in unexcused})
         if example := next((line for line in unexcused if re.search(matched[0], line["text"])), None):
             criterion.evidence = criterion.summary

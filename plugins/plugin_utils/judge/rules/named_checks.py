@@ -13,7 +13,6 @@ from ....module_utils.checks.sighting import ALWAYS, EVENTUALLY, FOUND, NOTHING,
 from ....module_utils.words import counted, duration, listed
 from ...records.history import Operation
 from ...records.judgement import (
-    CHECK,
     NO_ANSWER,
     Doubt,
     Judgement,
@@ -21,6 +20,7 @@ from ...records.judgement import (
     note,
     undecided,
 )
+from ...records.kind import check_key
 from ...records.plan import Plan
 from ...records.plan_checks import PlannedCheck
 from ...records.results import NamedCheck
@@ -161,7 +161,7 @@ def _error_notes(checks: Sequence[NamedCheck]) -> Iterator[Judgement]:
 
 def _violated(summary: str, found: Seen) -> Judgement:
     return Judgement(
-        verdict="fail", summary=summary, evidence=f"It found: {found.start}", kinds=[CHECK + found.name],
+        verdict="fail", summary=summary, evidence=f"It found: {found.start}", kinds=[check_key(found.name)],
         nodes=[found.node], at_s=found.t_s,
     )  # fmt: skip
 

@@ -11,15 +11,10 @@ from pydantic import BaseModel
 from ....module_utils.load.recovery import NOT_RECOVERED, UNSETTLED, UNSUPPORTED
 from ....module_utils.words import duration, listed
 from ...inputs.printable import printable
-from ...records.judgement import Judgement
+from ...records.judgement import LOCKED_KEYS, NO_READS, REFUSES_WRITES, REPLICA_DIFFERS, Judgement
 from ...records.plan import Plan
 from ..evidence import RunEvidence
 from ..recovered import is_worth_probing, not_recovered, unchecked
-from .recovery import NO_READS
-
-REPLICA_DIFFERS = "replica differs"
-LOCKED_KEYS = "locked keys"
-REFUSES_WRITES = "refuses writes"
 
 SKIPPED_BECAUSE = {
     UNSUPPORTED: "the workload has no `rewrite` for this load",

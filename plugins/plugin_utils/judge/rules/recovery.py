@@ -12,6 +12,9 @@ from ....module_utils.load.recovery import BEHIND, NOT_COMPARED, SILENT, UNREAD
 from ....module_utils.words import duration, listed
 from ...inputs.printable import printable
 from ...records.judgement import (
+    NO_READS,
+    NO_WRITES,
+    STUCK_REPLICA,
     Judgement,
 )
 from ...records.plan import Plan
@@ -19,10 +22,6 @@ from ...records.run_records import RunRecords
 from ..client_errors import read_only_operations
 from ..evidence import RunEvidence
 from ..recovered import is_worth_probing, not_recovered, unchecked
-
-NO_WRITES = "no writes"
-NO_READS = "no reads"
-STUCK_REPLICA = "stuck replica"
 
 
 class _Write(BaseModel):

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 
 from ...inputs.printable import printable
 from ...records.judgement import (
+    NEEDED_STEP,
     Judgement,
     Symptom,
     of_part,
@@ -16,8 +17,6 @@ from ...records.judgement import (
 from ...records.ledger_entry import number
 from ...records.results import JudgedRecovery
 from ..evidence import RunEvidence
-
-NEEDED_STEP = "needed its recovery_step"
 
 
 def judge(evidence: RunEvidence) -> Iterator[Judgement]:

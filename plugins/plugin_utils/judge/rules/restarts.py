@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""After a crash, the units under `restarts` come back by themselves, before the heal starts them."""
+"""After a crash, the units under `restarts` come back by themselves, before the testbed starts them."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def _of_node(look: Look, promised: list[str], fault: str) -> Iterator[Judgement]
     if broken := [unit for unit in look.down if unit in promised]:
         yield Judgement(
             verdict="fail",
-            summary=f"{words(broken)} stayed down after the crash of fault {fault}, until the heal. "
+            summary=f"{words(broken)} stayed down after the crash of fault {fault}, until its end. "
             "That breaks `restarts` of system.yml.",
             title=f"restart of {words(broken)}",
             subject=broken[0],
@@ -43,7 +43,7 @@ def _of_node(look: Look, promised: list[str], fault: str) -> Iterator[Judgement]
             kinds=[NOT_RESTARTED],
         )
     if others := [unit for unit in look.down if unit not in promised]:
-        yield note(f"{words(others)} stayed down after the crash of fault {fault}, until the heal.")
+        yield note(f"{words(others)} stayed down after the crash of fault {fault}, until its end.")
     if slow := [unit for unit in look.starting if unit in promised]:
         yield undecided(f"{words(slow)} was still about to restart when fault {fault} ended; make it longer.")
 

@@ -7,7 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ....module_utils.words import duration, listed
-from ...records.judgement import CHECK, Doubt, Judgement, Symptom, note, undecided
+from ...records.judgement import Doubt, Judgement, Symptom, note, undecided
+from ...records.kind import check_key
 from ...records.plan_checks import PlannedVerify
 from ...records.results import NamedCheck
 from ...records.verifications import RULE, Attempt, Case, baseline
@@ -89,7 +90,7 @@ def _judge_failure(cases: Sequence[Case], after: Sequence[Attempt], members: Seq
         verdict="fail",
         summary=f"The test {first.words} still failed {waited} after the recovery.",
         evidence=f"It ended with {first.place}." if first.place else "",
-        kinds=[CHECK + first.name],
+        kinds=[check_key(first.name)],
         symptom=Symptom.UNSETTLED,
         nodes=sorted({case.host for case in cases if case.host in members}) or list(members),
         at_s=after[-1].t_s,

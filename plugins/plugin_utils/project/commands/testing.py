@@ -31,7 +31,7 @@ from .playing import as_text, finish, needs_ansible, play, with_absolute_paths
     examples={
         "Try every cell of the project's system": "testbed grid",
         "Crash and pause the units of the tier lb": "testbed grid --only lb,crashed,paused",
-        "Deploy a change, and try the broken cells again": "testbed grid --only broken",
+        "Deploy a change, and try the failed cells again": "testbed grid --only failed",
         "Fail only on new problems": "testbed grid --since baseline.json --fail-if-worse",
     },
 )
@@ -40,7 +40,7 @@ from .playing import as_text, finish, needs_ansible, play, with_absolute_paths
     "--only",
     multiple=True,
     metavar="NAMES",
-    help="Try only these rows and columns, or with `broken`, the cells that broke the last time.",
+    help="Try only these rows and columns, or with `failed`, the cells that failed the last time.",
 )
 @click.option(
     "--since",
@@ -48,7 +48,7 @@ from .playing import as_text, finish, needs_ansible, play, with_absolute_paths
     help="Compare with this grid: its folder, or a copy of its campaign.json. The default is each cell's "
     "latest answer.",
 )
-@click.option("--fail-if-worse", is_flag=True, help="Exit with 0 if no broken cell has become worse.")
+@click.option("--fail-if-worse", is_flag=True, help="Exit with 0 if no failed cell has become worse.")
 @click.option("--resume", is_flag=True, help="Continue the newest grid of this system.")
 @click.option("--seed", type=click.IntRange(0), metavar="N", help="Replace the seed of the load.")
 @click.option("--shard", metavar="K/N", help="Try part K of a grid that N machines share.")

@@ -8,9 +8,10 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from ....module_utils.words import counted
+from ...records.kind import Kind
 from ...records.results import Verdict
 from ..hangs import Hang
-from ..outcome import Outcome, as_failure
+from ..outcome import Outcome
 from .regression import Regression, Version
 from .statistics import ALPHA, chance_of_gap
 
@@ -105,7 +106,8 @@ class Comparison(Regression):
         for side, others in self._others.items():
             if others:
                 counts = ", ".join(
-                    f"{as_failure(kind)} in {counted(n, 'run')}" for kind, n in others.most_common(3)
+                    f"{Kind.read(kind).short_words} in {counted(n, 'run')}"
+                    for kind, n in others.most_common(3)
                 )
                 yield f"Other failures {self._side(side)}: {counts}."
         if self.after.hang and not self.has_failed:

@@ -13,7 +13,7 @@ from collections.abc import Collection
 from typing import NamedTuple
 
 from ...records.anomaly_kinds import rank
-from ...records.judgement import LOG_ERROR
+from ...records.kind import Kind, Source
 from ..budget import Budget
 from ..trial import Trial
 from .finding import Finding, Phase
@@ -157,4 +157,4 @@ def _rank_of(finding: Finding) -> _FindingRank:
 
 
 def _is_log_error(kind: str) -> bool:
-    return kind.startswith(LOG_ERROR)
+    return Kind.read(kind).source == Source.LOG

@@ -13,10 +13,11 @@ from typing import Any
 from ....module_utils.checks.sighting import ALWAYS, EVENTUALLY
 from ....module_utils.words import counted, listed
 from ...records import verifications
-from ...records.judgement import CHECK, Verdict
+from ...records.judgement import Verdict
+from ...records.kind import Kind
 from ...scenario.scenario import Scenario
 from ..hangs import Hang
-from ..outcome import Outcome, as_failure, title_of
+from ..outcome import Outcome, SeenCheck
 from .nearby_plans import Nearby
 from .statistics import Tally
 
@@ -60,7 +61,7 @@ class Regression:
         self.started, self.reason, self.void_causes = 0, "", Counter[str]()
         self.missing_check = ""
         """What the finding needs, if `system.yml` no longer has that."""
-        self._was_checked = not kind.startswith(CHECK)
+        self._was_checked = not Kind.read(kind).is_of_check
         self._excused: dict[str, str] = {}
 
     def add_versions(self, nearby: Sequence[Nearby]) -> None:
@@ -105,21 +106,26 @@ class Regression:
         version = version or self.exact
         if outcome.hung:
             version.hang = version.hang or Hang.of(outcome)
-        if any(is_seen and self._is_its_check(name) for name, is_seen in outcome.seen.items()):
+        if any(is_seen and self._is_its_check(key) for key, is_seen in outcome.search.seen.items()):
             self._was_checked = True
         self._excused = outcome.remarks | self._excused
         kinds = list(outcome.failures)
         version.tally.add(True if kinds else None if outcome.void else False)
         if kinds:
-            what = "seen again" if self.kind in (*kinds, *outcome.also) else f"{as_failure(kinds[0])} instead"
+            what = "seen again" if outcome.shows(self.kind) else f"{Kind.read(kinds[0]).short_words} instead"
             self.reason = f"{what} in run {version.tally.runs}{_with(version)}: {outcome.failures[kinds[0]]}"
         elif outcome.void:
             self.reason = outcome.reason
             self.void_causes[outcome.void] += 1
 
-    def _is_its_check(self, seen: str) -> bool:
-        """Return whether a key of `Outcome.seen` is the check that the finding violated."""
-        return seen in (f"{rule}: {title_of(self.kind)}" for rule in (ALWAYS, EVENTUALLY, verifications.RULE))
+    def _is_its_check(self, key: str) -> bool:
+        """Return whether the key of a seen check is that of the check which the finding violated."""
+        check = SeenCheck.read(key)
+        return check.name == Kind.read(self.kind).name and check.rule in (
+            ALWAYS,
+            EVENTUALLY,
+            verifications.RULE,
+        )
 
     @property
     def planned_words(self) -> str:
@@ -153,7 +159,8 @@ class Regression:
             yield f"system.yml no longer has {self.missing_check}, so no run can show this finding."
             return
         if self.exact.tally.runs and not self._was_checked:
-            yield f'no run had an answer of the check "{title_of(self.kind)}"; it may be gone or renamed.'
+            name = Kind.read(self.kind).name
+            yield f'no run had an answer of the check "{name}"; it may be gone or renamed.'
         hung = [(each, each.hang) for each in self.versions if each.hang]
         for version, hang in hung:
             yield f"a run{_with(version)} hung, and a second wait decided nothing."
@@ -168,7 +175,7 @@ class Regression:
     def _void(self) -> Iterator[str]:
         if self.void_causes:
             causes = ", ".join(f"{count} {cause}" for cause, count in self.void_causes.most_common())
-            yield f"{self.void_causes.total()} more were void ({causes})."
+            yield f"{self.void_causes.total()} more were inconclusive ({causes})."
 
     def _rest(self) -> Iterator[str]:
         """Yield what was void, incomplete, excused or refused."""

@@ -11,7 +11,7 @@ from typing import Any
 from ....module_utils.workload import all_workloads
 from ...records.judgement import SERVER_DOWN, Doubt
 from ..episode_scenario import scenario_of
-from ..outcome import Outcome
+from ..outcome import MachineFacts, Outcome
 from ..pace import PATIENCE_S
 from ..space import Space
 from ..trial import Episode, Trial
@@ -85,7 +85,9 @@ def after_short_wait(outcome: Outcome, kind: str) -> Outcome:
             update={"failures": {kind: outcome.describe(kind).sentence}, "suspected": {}}
         )
     if kind in outcome.suspected:  # a longer wait would not have been judged either
-        return Outcome(void=Doubt.UNDECIDED.value, reason=outcome.reason, busy=outcome.busy)
+        return Outcome(
+            void=Doubt.UNDECIDED.value, reason=outcome.reason, machine=MachineFacts(busy=outcome.machine.busy)
+        )
     if outcome.failures or outcome.suspected or outcome.hung:
-        return Outcome(void=TOO_SHORT, busy=outcome.busy)
+        return Outcome(void=TOO_SHORT, machine=MachineFacts(busy=outcome.machine.busy))
     return outcome

@@ -8,10 +8,10 @@ import zlib
 from dataclasses import dataclass, field
 
 from ...records.judgement import OUTAGE
-from ..profile import Profile
 from ..space import Space
 from ..trial import Episode
-from .cell_words import cell_detail, cell_text, hit_hosts, was_too_long
+from .cell_words import cell_detail, cell_text, hit_hosts, inconclusive_text, was_too_long
+from .columns.column import Column
 from .grid_results import FAILURES_TO_BREAK, CellResult, CellState
 
 MAX_VOID_RUNS = 3
@@ -22,11 +22,12 @@ class CellProgress:
     """The episodes of one cell: those that were `judged`, and those that were `void`.
 
     Cells follow each other without a reset, so a first failure may be due to an earlier cell. It is repeated
-    from a reset until it has broken twice, or has held. If the profile finishes the grid, only failures that
-    came straight after a reset count.
+    from a reset until it has failed twice, or has passed.
     """
 
     space: Space
+    counts_only_fresh_runs: bool = False
+    """Whether only the failures count that came straight after a reset."""
     judged: list[Episode] = field(default_factory=list)
     void: list[Episode] = field(default_factory=list)
     suspect: Episode | None = None
@@ -35,8 +36,9 @@ class CellProgress:
     def record(self, episode: Episode) -> None:
         """Take one of the cell's episodes. An outage that began before its fault says nothing about it."""
         outcome = episode.outcome
-        own_failures = [kind for kind in outcome.failures if kind != OUTAGE or not outcome.began_in_outage]
-        if own_failures or not (outcome.void or outcome.began_in_outage):
+        was_down = outcome.site.began_in_outage
+        own_failures = [kind for kind in outcome.failures if kind != OUTAGE or not was_down]
+        if own_failures or not (outcome.void or was_down):
             self.judged.append(episode)
             self.suspect = None
             return
@@ -55,7 +57,10 @@ class CellProgress:
         if not self.failed:
             return []
         since_failure = self.judged[self.judged.index(self.failed[0]) :]
-        return [episode for episode in since_failure if counts_as_fresh(episode, self.space.profile)]
+        return [episode for episode in since_failure if self._counts(episode)]
+
+    def _counts(self, episode: Episode) -> bool:
+        return not (self.counts_only_fresh_runs and episode.follows)
 
     @property
     def state(self) -> CellState:
@@ -63,20 +68,20 @@ class CellProgress:
         if not (self.judged or self.void):
             return CellState.NOT_TRIED
         if not self.failed:
-            return CellState.HELD if self.judged and self.suspect is None else CellState.UNDECIDED
+            return CellState.PASSED if self.judged and self.suspect is None else CellState.INCONCLUSIVE
         if sum(bool(episode.outcome.failures) for episode in self._evidence) >= FAILURES_TO_BREAK:
-            return CellState.BROKEN
-        return CellState.BROKE_ONCE
+            return CellState.FAILED
+        return CellState.FAILED_ONCE
 
     @property
-    def has_held_since(self) -> bool:
-        """Whether a repeat of its failure has held."""
+    def has_passed_since(self) -> bool:
+        """Whether a repeat of its failure has passed."""
         return any(not episode.outcome.failures for episode in self._evidence)
 
     @property
     def unconfirmed(self) -> Episode | None:
         """The failure that has to be repeated, if there is one."""
-        is_unconfirmed = self.state == CellState.BROKE_ONCE and not self.has_held_since
+        is_unconfirmed = self.state == CellState.FAILED_ONCE and not self.has_passed_since
         return self.failed[0] if is_unconfirmed else None
 
     @property
@@ -96,52 +101,49 @@ class CellProgress:
             return self.suspect or next(iter(self.void), None)
         return max(reversed(self.failed or self.judged), key=severity)
 
-    def fill_in(self, result: CellResult) -> None:
+    def fill_in(self, result: CellResult, column: Column) -> None:
         """Add the state and the words of the cell to its result."""
         result.state = self.state
         result.is_open = self.is_open
         episode = self.shown
         if episode is None:
             return
-        result.text = self._text(episode)
+        result.text = self._text(episode, column)
         result.detail = cell_detail(episode, self.space, self._repeat_words())
         result.records = cell_records_name(episode)
         result.hosts = hit_hosts(episode, self.space)
-        if cost := episode.outcome.cost:
+        if cost := episode.outcome.site.cost:
             result.longest_s = cost.longest_s
             result.is_cut_short = any(outage and outage.is_cut_short for outage in (cost.during, cost.after))
-        result.lost = max((run.outcome.lost for run in self.judged), default=0)
+        result.lost = max((run.outcome.site.lost for run in self.judged), default=0)
         kinds = episode.outcome.failures if self.failed else ()
         result.kinds = [kind for kind in kinds if all(run.outcome.shows(kind) for run in self.failed)]
-        if redeployed := episode.outcome.redeployed:
+        if redeployed := episode.outcome.site.redeployed:
             result.changes = redeployed.changes
             result.changes_again = redeployed.changes_again
 
-    def _text(self, shown: Episode) -> str:
-        """Return the cell's words; those of its repeat, if only earlier cells have made it fail."""
-        if self.state == CellState.UNDECIDED:
-            return cell_text(shown, self.space)
-        if self.has_held_since and not counts_as_fresh(shown, self.space.profile):
-            shown = self._evidence[-1]
+    def _text(self, shown: Episode, column: Column) -> str:
+        if self.state == CellState.INCONCLUSIVE:
+            return inconclusive_text(shown, self.space)
         alike = [run for run in self.judged if run.outcome.failures.keys() == shown.outcome.failures.keys()]
-        return cell_text(shown, self.space, alike)
+        text = cell_text(shown, alike, column, self.space)
+        if self.has_passed_since and not self._counts(shown):
+            return f"{text}, only after other faults"
+        return text
 
     def _repeat_words(self) -> str:
-        if self.state != CellState.BROKE_ONCE:
+        if self.state != CellState.FAILED_ONCE:
             return ""
-        if not self.has_held_since:
+        if not self.has_passed_since:
             return "It was not tried again."
-        return "After a reset, it held." if self.space.profile.resets_system else "The second time, it held."
-
-
-def counts_as_fresh(episode: Episode, profile: Profile) -> bool:
-    """Return whether no earlier cell is suspected of an episode's failure."""
-    return not (episode.follows and profile.finishes_grid and profile.resets_system)
+        return (
+            "After a reset, it passed." if self.space.profile.resets_system else "The second time, it passed."
+        )
 
 
 def severity(episode: Episode) -> tuple[bool, float]:
     """Rank a run after a reset above one in a chain, if both failed; and then the longer outage."""
-    cost = episode.outcome.cost
+    cost = episode.outcome.site.cost
     is_confirmed = bool(episode.outcome.failures) and not episode.follows
     return is_confirmed, cost.longest_s if cost else 0.0
 

@@ -6,73 +6,91 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ....module_utils.words import listed
+from ....module_utils.words import counted, listed
 from ...plan.own_tests import tests_of
-from ...records.judgement import LOST_WRITES, NOT_RESTARTED, NOT_WHOLE, OUTAGE, SERVER_DOWN
-from ...records.outage import FaultCost, Outage
-from ..outcome import as_failure
+from ...records.judgement import NOT_RESTARTED, OUTAGE, TWO_HOLDERS
+from ...records.kind import Kind
+from ...records.outage import FaultCost, Outage, seconds_words
 from ..plan_words import plan_words
 from ..promised_faults import is_exempt
 from ..space import Space
 from ..trial import Episode
+from .columns.column import Column
+from .grid_results import CellState
 
-UNDECIDED = "undecided"
-STAYS_DOWN = "stays down"
-SHORT_TITLES = {NOT_RESTARTED: STAYS_DOWN, SERVER_DOWN: "never came back", NOT_WHOLE: "not whole again"}
-MAX_TITLE = 36
+MAX_FAILURE_WORDS = 36
 
 
-def cell_text(episode: Episode, space: Space, alike: Sequence[Episode] = ()) -> str:
-    """Return a few words for a table, such as `3.3 s, then 3.5 s` or `two holders`.
+def cell_text(shown: Episode, alike: Sequence[Episode], column: Column, space: Space) -> str:
+    """Return a few words for a table, such as `3.3 s, then 3.5 s`. Those for a failure say what has failed.
 
-    `alike` are the cell's judged episodes with the same verdict; none if the cell is undecided.
+    `alike` are the cell's judged episodes with the same verdict, including the one that is `shown`.
     """
-    outcome = episode.outcome
-    kind = next((kind for kind in outcome.failures if kind != LOST_WRITES), "")
-    if not alike:
-        is_suspected = outcome.cost and was_too_long(episode, space)
-        return f"{_seconds(outcome.cost)} ?" if outcome.cost and is_suspected else UNDECIDED
-    if outcome.redeployed and outcome.redeployed.has_failed_before:
-        return "broke before it"
-    if kind and kind != OUTAGE:
-        title = SHORT_TITLES.get(kind, as_failure(kind))
-        short_title = title if len(title) <= MAX_TITLE else f"{title[: MAX_TITLE - 1]}…"
-        return ", ".join([short_title, *_loss_words(alike)])
-    cost = outcome.redeployed.cost if outcome.redeployed else outcome.cost
-    costs = [] if outcome.redeployed else [run.outcome.cost for run in alike if run.outcome.cost]
-    parts = _loss_words(alike)
-    if cost:
-        parts.insert(0, _seconds(cost, costs) + _worst_share(cost, space))
-    parts = parts or ["held"]
-    if outcome.redeployed and outcome.redeployed.changes:
-        parts.append(f"{len(outcome.redeployed.changes)} changed")
-    if outcome.takeover:
-        parts.append(
-            f"takeover in {outcome.takeover.after_s:.0f} s" if outcome.takeover.host else "no takeover"
-        )
-    if outcome.two_holders_s:
-        parts.append(f"two holders for {outcome.two_holders_s:.0f} s")
-    if outcome.was_still_stopping:
-        parts.append("still stopping")
-    if outcome.stayed_down and not outcome.redeployed:
-        parts.append(STAYS_DOWN)
+    outcome = shown.outcome
+    losses = _loss_words(alike)
+    notes = column.notes_on(outcome)
+    failures = [kind for kind in outcome.failures if not (losses and Kind.read(kind).is_loss)]
+    if failures and failures[0] != OUTAGE:  # what is down or wrong matters more than the outage
+        return ", ".join([_failure_words(failures[0]), *losses, *notes])
+    parts = [*_cost_words(shown, alike, column, space), *losses] or [CellState.PASSED.words]
+    return ", ".join([*parts, *notes, *_tolerated(shown, space)])
+
+
+def inconclusive_text(episode: Episode, space: Space) -> str:
+    """Return the words for a cell without a verdict, with its outage if that seems too long."""
+    cost = episode.outcome.site.cost
+    if cost and was_too_long(episode, space):
+        return f"{_seconds([cost])} ?"
+    return CellState.INCONCLUSIVE.words
+
+
+def _failure_words(kind: str) -> str:
+    words = Kind.read(kind).short_words
+    return words if len(words) <= MAX_FAILURE_WORDS else f"{words[: MAX_FAILURE_WORDS - 1]}…"
+
+
+def _cost_words(shown: Episode, alike: Sequence[Episode], column: Column, space: Space) -> list[str]:
+    """Return the outages of some runs; nothing if they were not measured, and none has failed the cell."""
+    has_failed = OUTAGE in shown.outcome.failures
+    costs = []
+    for run in [shown, *alike]:
+        # The outage that fails a cell may come from any of its faults.
+        cost = run.outcome.site.cost if has_failed else column.cost_of(run.outcome)
+        if cost:
+            costs.append(cost)
+    if has_failed and not any(cost.longest_s for cost in costs):
+        return [_failure_words(OUTAGE)]
+    return [_seconds(costs, has_failed) + _worst_load(costs[0], space)] if costs else []
+
+
+def _tolerated(episode: Episode, space: Space) -> list[str]:
+    """Return what an operator should know about a run, although it has broken no promise."""
+    site = episode.outcome.site
+    notes = []
+    if site.two_holders_s:
+        notes.append(f"{Kind(TWO_HOLDERS).short_words} for {site.two_holders_s:.0f} s")
+    if site.was_still_stopping:
+        notes.append("still stopping")
+    if site.stayed_down and not site.redeployed:  # playbooks may stop a unit on purpose
+        notes.append(Kind(NOT_RESTARTED).short_words)
     if any(is_exempt(fault, space) for fault in episode.plan.faults):
-        parts.append("exempt")
-    elif not kind and was_too_long(episode, space):
-        parts.append("not judged")
-    return ", ".join(parts)
+        notes.append("exempt")
+    elif OUTAGE not in episode.outcome.failures and was_too_long(episode, space):
+        notes.append("not judged")
+    return notes
 
 
 def _loss_words(runs: Sequence[Episode]) -> list[str]:
     """Return the largest loss of some runs, with the seconds that it spans; nothing if no write was lost."""
-    worst = max((run.outcome for run in runs), key=lambda outcome: outcome.lost)
+    worst = max((run.outcome.site for run in runs), key=lambda site: site.lost)
     if not worst.lost:
         return []
+    words = f"{counted(worst.lost, 'write')} lost"
     span_s = sum(loss.length_s for loss in worst.losses)
-    return [f"{worst.lost} lost in {span_s:.1f} s" if worst.lost > 1 else "1 lost"]
+    return [f"{words} in {span_s:.1f} s" if worst.lost > 1 else words]
 
 
-def _worst_share(cost: FaultCost, space: Space) -> str:
+def _worst_load(cost: FaultCost, space: Space) -> str:
     """Return the name of the load with the longest outage, if the system has several."""
     outages = [outage for outage in (cost.during, cost.after) if outage]
     worst = max(outages, key=lambda outage: outage.length_s, default=None)
@@ -82,16 +100,20 @@ def _worst_share(cost: FaultCost, space: Space) -> str:
 
 def hit_hosts(episode: Episode, space: Space) -> list[str]:
     """Return the hosts at which an episode's faults were aimed, also by a role or an address."""
-    outcome = episode.outcome
-    holders = {name: outcome.holders.get(address) for name, address in space.cluster.holder_names().items()}
-    names = (node for fault in episode.plan.faults for node in fault.nodes)
-    nodes = (outcome.roles.get(name) or holders.get(name) or name for name in names)
-    return [node for node in dict.fromkeys(nodes) if node in space.cluster.nodes]
+    site = episode.outcome.site
+    holders = {name: site.holders.get(address) for name, address in space.cluster.holder_names().items()}
+    hosts = []
+    for fault in episode.plan.faults:
+        for name in fault.nodes:
+            host = site.roles.get(name) or holders.get(name) or name
+            if host in space.cluster.nodes and host not in hosts:
+                hosts.append(host)
+    return hosts
 
 
 def was_too_long(episode: Episode, space: Space) -> bool:
     """Return whether an episode had a longer outage than is promised, whatever its verdict."""
-    cost = episode.outcome.cost
+    cost = episode.outcome.site.cost
     return bool(space.promise and cost and 1000 * cost.longest_s > space.promise.allowed_ms)
 
 
@@ -102,33 +124,41 @@ def cell_detail(episode: Episode, space: Space, repeat_words: str) -> str:
     sentences = [f"{plan}."]
     if unnamed := [host for host in hit_hosts(episode, space) if host not in plan]:
         sentences.append(f"That hit {listed(unnamed)}.")
-    if outcome.cost:
-        sentences.append(f"Longest outage: {outcome.cost.words}.")
+    if outcome.site.cost:
+        sentences.append(f"Longest outage: {outcome.site.cost.words}.")
     sentences += [outcome.describe(kind).headline for kind in outcome.failures] or [outcome.reason]
-    if outcome.lost and LOST_WRITES not in outcome.failures:
-        sentences.append(f"Writes: {_loss_words([episode])[0]}, which longest_loss allows.")
-    if outcome.began_in_outage:
+    if outcome.site.lost and not outcome.failures:
+        sentences.append(f"{_loss_words([episode])[0]}, which longest_loss allows.")
+    if outcome.site.began_in_outage:
         sentences.append("The site was already down when the fault came.")
     return " ".join(filter(None, [*sentences, repeat_words]))
 
 
-def _seconds(cost: FaultCost, repeats: Sequence[FaultCost] = ()) -> str:
-    """Return the outages during a fault and after it. Only a fault that failed no request gets 0 s."""
-    costs = [cost, *repeats]
-    after = _lengths([run.after for run in costs if run.after])
-    failed = max(run.failed if after else run.failed + run.failed_after for run in costs)
-    during = _lengths([run.during for run in costs if run.during]) or (
-        f"{failed} failed" if failed else "0 s"
-    )
-    return f"{during}, then {after}" if after else during
+def _seconds(costs: Sequence[FaultCost], has_failed: bool = False) -> str:
+    """Return the outages during a fault and after it, and name the longer one if it `has_failed` the cell."""
+    during = [cost.during for cost in costs if cost.during]
+    after = [cost.after for cost in costs if cost.after]
+    if during:
+        parts = [_lengths(during)]
+    else:  # only a fault that failed no request gets 0 s
+        failed = max(cost.failed if after else cost.failed + cost.failed_after for cost in costs)
+        parts = [f"{counted(failed, 'request')} failed" if failed else "0 s"]
+    if after:
+        parts.append(_lengths(after))
+    if has_failed:
+        longer = 1 if _longest_s(after) > _longest_s(during) else 0
+        parts[longer] = f"{_failure_words(OUTAGE)} {parts[longer]}"
+    return ", then ".join(parts)
+
+
+def _longest_s(outages: Sequence[Outage]) -> float:
+    return max((outage.length_s for outage in outages), default=0.0)
 
 
 def _lengths(outages: Sequence[Outage]) -> str:
     """Return the longest of some outages; as a range if others have ended by themselves much sooner."""
-    if not outages:
-        return ""
     longest = max(outages, key=lambda outage: outage.length_s)
-    shortest_s = min((outage.proved_s for outage in outages if not outage.is_cut_short), default=None)
-    if longest.is_cut_short or shortest_s is None:
+    if longest.is_cut_short:
         return longest.length_words("≥")
-    return longest.model_copy(update={"proved_s": shortest_s}).length_words("≥")
+    shortest_s = min(outage.proved_s for outage in outages if not outage.is_cut_short)
+    return seconds_words(shortest_s, longest.length_s)

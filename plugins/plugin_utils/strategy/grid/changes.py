@@ -26,15 +26,15 @@ class EarlierGrid(BaseModel):
 
 
 def has_answer(cell: CellResult) -> bool:
-    """Return whether a cell has held or failed."""
+    """Return whether a cell has passed or failed."""
     return cell.state not in (*UNANSWERED, CellState.NOT_POSSIBLE)
 
 
 def mark_changes(grid: GridResults, earlier: EarlierGrid) -> None:
     """Give each cell its `change`. One that fails, and had no answer before, has become worse."""
-    before = {(cell.row, cell.column): cell for cell in earlier.cells}
+    before = {cell.id: cell for cell in earlier.cells}
     for cell in filter(has_answer, grid.cells):
-        old = before.get((cell.row, cell.column))
+        old = before.get(cell.id)
         if old is None:
             cell.change = "worse" if cell.has_failed else ""
             cell.was = NEW if cell.has_failed else ""
@@ -47,7 +47,7 @@ def change_of(now: CellResult, before: CellResult) -> Change:
     """Return how a cell has changed. If it is worse in one way and better in another, it is worse."""
     if now.has_failed != before.has_failed:
         return "worse" if now.has_failed else "better"
-    fails_in_a_new_way = now.state == CellState.BROKEN and before.kinds and set(now.kinds) - set(before.kinds)
+    fails_in_a_new_way = now.state == CellState.FAILED and before.kinds and set(now.kinds) - set(before.kinds)
     if fails_in_a_new_way or _costs_more(now, before):
         return "worse"
     return "better" if _costs_more(before, now) else ""

@@ -4,44 +4,52 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from enum import StrEnum
 from itertools import chain
-from typing import Annotated, Literal
+from typing import Annotated, Any, Literal
 
-from pydantic import BaseModel, Field
+from pydantic import BaseModel, Field, model_validator
 
 from ..limits import Amount, Count
+from . import format_13
+from .cell_id import CellId
 
 Table = Literal["units", "hosts", "connections", "site", "playbook", "calls"]
 MAX_CELLS = 5000
 FAILURES_TO_BREAK = 2
-"""A cell is broken once it has failed so often."""
+"""A cell has failed for certain once so many of its runs have."""
 
 
 class CellState(StrEnum):
-    """What is known about a cell, from the least to the most. The values are shown to the user."""
+    """What is known about a cell, from the least to the most. Records store the values."""
 
     NOT_TRIED = "not tried"
     NOT_POSSIBLE = "not possible"
-    UNDECIDED = "undecided"
-    HELD = "held"
-    BROKE_ONCE = "broke once"
-    BROKEN = "broken"
+    INCONCLUSIVE = "undecided"
+    PASSED = "held"
+    FAILED_ONCE = "broke once"
+    FAILED = "broken"
+
+    @property
+    def words(self) -> str:
+        """The state as the user reads it, such as `failed once`."""
+        return self.name.lower().replace("_", " ")
 
 
-UNANSWERED = (CellState.NOT_TRIED, CellState.UNDECIDED)
-MARKS = {CellState.BROKEN: " ✗", CellState.BROKE_ONCE: " ✗?"}
-_BADNESS = (CellState.HELD, *UNANSWERED, CellState.BROKE_ONCE, CellState.BROKEN)
+UNANSWERED = (CellState.NOT_TRIED, CellState.INCONCLUSIVE)
+MARKS = {CellState.FAILED: " ✗", CellState.FAILED_ONCE: " ✗?"}
+_BADNESS = (CellState.PASSED, *UNANSWERED, CellState.FAILED_ONCE, CellState.FAILED)
 
 
 class CellResult(BaseModel):
     """One cell. `text` is its cost or its failure in a few words, and `detail` a sentence on it."""
 
+    id: CellId
     table: Table
     row: str
     column: str
+    """These two labels are for those who read the file. A column keeps the label of its first release."""
     place: Count
     is_needed: bool
     state: CellState = CellState.NOT_TRIED
@@ -73,10 +81,13 @@ class CellResult(BaseModel):
     changes_again: dict[str, list[str]] | None = None
     """The same for their second run, if the cell has one."""
 
-    @property
-    def name(self) -> str:
-        """Its row and its column, as the user reads them."""
-        return f"{self.row} {self.column}"
+    @model_validator(mode="before")
+    @classmethod
+    def _with_id(cls, given: Any) -> Any:
+        if not isinstance(given, dict) or "id" in given:
+            return given
+        labels = (str(given.get(key)) for key in ("table", "row", "column"))
+        return given | {"id": format_13.cell_id(*labels)}
 
     @property
     def marked_text(self) -> str:
@@ -85,17 +96,12 @@ class CellResult(BaseModel):
 
     @property
     def has_failed(self) -> bool:
-        """Whether it has broken, once or again."""
-        return self.state in (CellState.BROKE_ONCE, CellState.BROKEN)
-
-
-def whole_row(row: str) -> str:
-    """Return the name of a row without its role and its program: `db/patroni` for `db/patroni (active)`."""
-    return re.sub(r"(: only \S+)?( \((active|standby)( \S+)?\))?$", "", row, count=1)
+        """Whether it has failed, once or again."""
+        return self.state in (CellState.FAILED_ONCE, CellState.FAILED)
 
 
 def worst_of(parts: Sequence[CellResult]) -> CellResult:
-    """Return one cell for the same fault on each of several hosts. It holds only if all of them do."""
+    """Return one cell for the same fault on each of several hosts. It passes only if all of them do."""
     possible = [part for part in parts if part.state != CellState.NOT_POSSIBLE]
     if len(possible) <= 1:
         return (possible or parts)[0]
@@ -144,11 +150,11 @@ class GridResults(BaseModel):
     @classmethod
     def merged(cls, shards: Sequence[GridResults]) -> GridResults:
         """Return each cell as the shard has it that knows most about it."""
-        best: dict[tuple[str, str, str], CellResult] = {}
+        best: dict[CellId, CellResult] = {}
         for cell in chain.from_iterable(shard.cells for shard in shards):
-            known = best.setdefault((cell.table, cell.row, cell.column), cell)
+            known = best.setdefault(cell.id, cell)
             if list(CellState).index(cell.state) > list(CellState).index(known.state):
-                best[cell.table, cell.row, cell.column] = cell
+                best[cell.id] = cell
         gap = next((shard.gap for shard in shards if shard.gap), "")
         lack = next((shard.lack for shard in shards if shard.lack), "")
         mapped = max(shards, key=lambda shard: (shard.is_shallow, len(shard.reach)), default=cls())

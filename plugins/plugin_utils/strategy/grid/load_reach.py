@@ -53,4 +53,4 @@ def reach_sentences(space: Space) -> Iterator[str]:
     for host, problem in site_map.problems.items():
         yield f"The map lacks {host} ({problem}), so each host of its units is crashed and paused."
     if not (site_map.has_load or site_map.problems):
-        yield "Too few requests succeeded to show their way, so each host of a unit is crashed and paused."
+        yield "Too few requests succeeded to show their path, so each host of a unit is crashed and paused."

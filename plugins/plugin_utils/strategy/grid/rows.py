@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import NamedTuple
 
 from ....module_utils.fault_variant import BOOTS, FROM_PEERS, Cell
@@ -20,6 +21,7 @@ from ...site_map.roles import Kind, is_in, requests_to
 from ..application import Services
 from ..fault_plan import ExtraParameters
 from ..space import Space
+from .cell_id import Row
 
 MAX_CHILDREN = 3
 
@@ -27,7 +29,7 @@ MAX_CHILDREN = 3
 class Target(NamedTuple):
     """The row of a cell, and what the cell hits. Several targets of one row are shown as their worst."""
 
-    row: str
+    row: Row
     nodes: tuple[str, ...]
     extra_parameters: ExtraParameters = ()
     is_optional: bool = False
@@ -41,17 +43,31 @@ class _Place(NamedTuple):
     role: str = ""
 
 
-def unit_targets(column: Cell, space: Space) -> Iterator[Target]:
-    """Yield the targets of a column in the table of units."""
+def unit_targets(variant: Cell, space: Space) -> Iterator[Target]:
+    """Yield the targets of a fault in the table of units."""
     services = space.services
     for service, (node,) in services.targets(is_pair=False).items():
-        for group in (group for group in services.groups if node in group.nodes):
-            row = f"{service}/{short_name(group.unit)}" if space.profile.tells_units_apart else service
-            places = _places(column, group, service, node, services)
-            yield from _of_places(column, group, row, places, space)
+        for group in services.groups:
+            if node in group.nodes:
+                unit = short_name(group.unit) if space.profile.tells_units_apart else ""
+                places = _places(variant, group, service, node, services)
+                yield from _of_places(variant, group, Row(service, unit), places, space)
+    # If a unit has one active host among several tiers, no tier's row aims at that host.
     for group in services.groups:
         if services.roles_in(group).kind == Kind.SPLIT and not _only_service(group, services):
-            yield from _of_places(column, group, group.name, [_Place(group.role_name(ACTIVE), ACTIVE)], space)
+            active = _Place(group.role_name(ACTIVE), ACTIVE)
+            yield from _of_places(variant, group, group_row(group, space), [active], space)
+
+
+def group_row(group: PeerGroup, space: Space) -> Row:
+    """Return the row of a unit on all hosts that can take over from each other."""
+    unit = short_name(group.unit) if space.profile.tells_units_apart else ""
+    return Row(group.name.removesuffix(f"/{unit}"), unit)
+
+
+def connection_row(pair: Sequence[str], services: Services) -> Row:
+    """Return the row of the connection between two nodes."""
+    return Row.between(*(services.name([node]) for node in pair))
 
 
 def _only_service(group: PeerGroup, services: Services) -> str:
@@ -60,36 +76,50 @@ def _only_service(group: PeerGroup, services: Services) -> str:
     return names.pop() if len(names) == 1 else ""
 
 
-def _places(column: Cell, group: PeerGroup, service: str, node: str, services: Services) -> list[_Place]:
+def _places(variant: Cell, group: PeerGroup, service: str, node: str, services: Services) -> list[_Place]:
+    """Return the hosts of a service on which a fault hits one of its units."""
     roles = services.roles_in(group)
-    hosts = services.hosts(service)
-    if roles.kind == Kind.SPLIT and _only_service(group, services):
-        has_standby = roles.node(group, STANDBY) and not (group.is_managed or FROM_PEERS in column.part)
-        return [
-            _Place(group.role_name(role), role) for role in (ACTIVE, STANDBY) if role == ACTIVE or has_standby
-        ]
-    if roles.kind == Kind.SPLIT and (group.is_managed or FROM_PEERS in column.part):
-        return []  # only the group's own row has these
-    if roles.kind == Kind.HIDDEN and column.is_needed:
-        return [_Place(host) for host in hosts]
-    busy = [host for host in hosts if roles.kind == Kind.HIDDEN and host in roles.active]
-    return [_Place(busy[-1] if busy else services.aimed([node])[0])]
+    if roles.kind == Kind.SPLIT:
+        # A manager runs its unit on one host only, and a cut from the peers is about the host that leads.
+        hits_only_active = group.is_managed or FROM_PEERS in variant.part
+        if _only_service(group, services):
+            places = [_Place(group.role_name(ACTIVE), ACTIVE)]
+            if roles.node(group, STANDBY) and not hits_only_active:
+                places.append(_Place(group.role_name(STANDBY), STANDBY))
+            return places
+        if hits_only_active:
+            return []  # only the group's own row has these
+    if roles.kind == Kind.HIDDEN:
+        hosts = services.hosts(service)
+        if variant.is_needed:  # any host may be the leader
+            return [_Place(host) for host in hosts]
+        if busy := [host for host in hosts if host in roles.active]:
+            return [_Place(busy[-1])]
+    return [_Place(services.aimed([node])[0])]
 
 
 def _of_places(
-    column: Cell, group: PeerGroup, row: str, places: Sequence[_Place], space: Space
+    variant: Cell, group: PeerGroup, row: Row, places: Sequence[_Place], space: Space
 ) -> Iterator[Target]:
     services = space.services
-    own: ExtraParameters = (("unit", group.unit),) if space.profile.tells_units_apart else ()
-    if FROM_PEERS in column.part:
-        own = (("peers", _peers(group, services)),)
-        places = places if services.roles_in(group).has_peers else []
-    programs = _programs(group, services) if column.is_needed and "unit" in dict(own) else []
+    parameters: ExtraParameters = ()
+    programs: list[str] = []
+    if FROM_PEERS in variant.part:
+        if not services.roles_in(group).has_peers:
+            return
+        parameters = (("peers", _peers(group, services)),)
+    elif space.profile.tells_units_apart:
+        parameters = (("unit", group.unit),)
+        if variant.is_needed:  # only the most telling faults also hit single programs
+            programs = _programs(group, services)
     for node, role in places:
-        suffix = f" ({role})" if role else ""
-        yield Target(row + suffix, (node,), own, is_optional=role == STANDBY, group=group)
-        for program in programs if role != STANDBY else ():
-            yield Target(f"{row}: only {program}{suffix}", (node,), (*own, ("program", program)), True, group)
+        yield Target(replace(row, role=role), (node,), parameters, is_optional=role == STANDBY, group=group)
+        if role == STANDBY:
+            continue
+        for program in programs:
+            of_program = (*parameters, ("program", program))
+            own_row = replace(row, program=program, role=role)
+            yield Target(own_row, (node,), of_program, is_optional=True, group=group)
 
 
 def _peers(group: PeerGroup, services: Services) -> tuple[str, ...]:
@@ -110,20 +140,20 @@ def _programs(group: PeerGroup, services: Services) -> list[str]:
     return [name for name in dict.fromkeys(names) if re.fullmatch(PROGRAM_NAME, name)]
 
 
-def host_targets(column: Cell, space: Space) -> Iterator[Target]:
-    """Yield the targets of a column in the table of hosts. Only the most telling faults hit a standby."""
+def host_targets(variant: Cell, space: Space) -> Iterator[Target]:
+    """Yield the targets of a fault in the table of hosts. Only the most telling faults hit a standby."""
     services = space.services
     for service, nodes in services.targets(is_pair=False).items():
         groups = leading_groups(service, services)
-        if BOOTS in column.part and space.cold_starts.host in services.hosts(service):
-            yield Target(service, (space.cold_starts.host,))  # it may fail to boot even alone
+        if BOOTS in variant.part and space.cold_starts.host in services.hosts(service):
+            yield Target(Row(service), (space.cold_starts.host,))  # it may fail to boot even alone
         elif not groups:
-            yield Target(service, tuple(services.aimed(nodes)))
+            yield Target(Row(service), tuple(services.aimed(nodes)))
         for group in groups:
-            unit = f" {short_name(group.unit)}" if len(groups) > 1 else ""
-            yield Target(f"{service} ({ACTIVE}{unit})", (group.role_name(ACTIVE),))
-            if column.is_needed and group == groups[0] and services.roles_in(group).node(group, STANDBY):
-                yield Target(f"{service} ({STANDBY}{unit})", (group.role_name(STANDBY),), is_optional=True)
+            row = Row(service, role_of=short_name(group.unit) if len(groups) > 1 else "")
+            yield Target(replace(row, role=ACTIVE), (group.role_name(ACTIVE),))
+            if variant.is_needed and group == groups[0] and services.roles_in(group).node(group, STANDBY):
+                yield Target(replace(row, role=STANDBY), (group.role_name(STANDBY),), is_optional=True)
 
 
 def leading_groups(service: str, services: Services) -> list[PeerGroup]:
@@ -157,8 +187,3 @@ def busiest(nodes: Sequence[str], services: Services) -> tuple[str, ...]:
         if groups and services.roles_in(groups[0]).node(groups[0], STANDBY):
             aimed[place] = groups[0].role_name(STANDBY if service in names[:place] else ACTIVE)
     return tuple(aimed)
-
-
-def possible_names(row: str) -> list[str]:
-    """Return the names that a row may get once the map is known."""
-    return [row, f"{row} ({ACTIVE})", f"{row} ({STANDBY})"]

@@ -5,26 +5,32 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
 from typing import Annotated
 
 from pydantic import BaseModel, Field
 
 from ....module_utils.values import not_among
 from ....module_utils.words import listed
-from .grid_results import MAX_CELLS, GridResults, whole_row
+from .cell_id import Row
+from .grid_results import MAX_CELLS, GridResults
 
-BROKEN = "broken"
+FAILED = "failed"
+"""The name for the cells that failed when they were last tried."""
+FORMER_FAILED = "broken"
 MAX_NAMED = 5
 PROGRAM = re.compile(r":\s*only\s+([^\s(]+)", re.IGNORECASE)
-"""The part of a row's name that says which program of a unit is hit."""
+"""The part of a typed name that says which program of a unit is hit."""
 Names = Annotated[list[str], Field(max_length=MAX_CELLS)]
+Titles = Mapping[str, str]
+"""The present title of each column, by the one that files store."""
 
 
 class Selection(BaseModel):
     """A cell is selected if it is in one of the `rows`, in one of the `columns`, and among the `cells`.
 
-    An empty list allows any.
+    An empty list allows any. The lists have names as `--only` takes them, which every release accepts.
     """
 
     rows: Names = []
@@ -36,37 +42,41 @@ class Selection(BaseModel):
         """Whether it selects every cell."""
         return not (self.rows or self.columns or self.cells)
 
-    def has(self, row: str, column: str) -> bool:
-        """Return whether a cell is selected. `db/patroni` covers the rows of its roles and programs."""
-        names = {row, whole_row(row), row.partition(" (")[0] if PROGRAM.search(row) else row}
-        in_row = not self.rows or not names.isdisjoint(self.rows)
-        in_column = not self.columns or column in self.columns
-        return (
-            in_row and in_column and (not self.cells or any((name, column) in self.cells for name in names))
-        )
+    def has(self, row: Row, column: str) -> bool:
+        """Return whether the cell in the column with this stored title is selected."""
+        if self.columns and column not in self.columns:
+            return False
+        if self.rows and _covering_names(row).isdisjoint(self.rows):
+            return False
+        return not self.cells or any((name, column) in self.cells for name in _covering_names(row))
 
-    def lack(self, grid: GridResults) -> str:
+    def lack(self, grid: GridResults, titles: Titles) -> str:
         """Return a sentence on what is selected, but cannot be tried in a grid; empty if all can."""
-        selected = [cell for cell in grid.possible if self.has(cell.row, cell.column)]
-        known = {(row, cell.column) for cell in grid.cells for row in (cell.row, whole_row(cell.row))}
-        names = [
-            f"{row} {column}"
-            for row, column in self.cells
-            if (row, column) not in known and self.has(row, column)
-        ]
-        names += [column for column in self.columns if column not in {cell.column for cell in selected}]
-        names += [
-            row
-            for row in filter(PROGRAM.search, self.rows)
-            if not any(Selection(rows=[row]).has(cell.row, cell.column) for cell in selected)
-        ]
-        if not (names or selected or self.cells):
-            names = self.rows
-        return (
-            f"Nothing was tried of {listed(names[:MAX_NAMED])}: the grid has no such cell here."
-            if names
-            else ""
-        )
+        selected = [cell for cell in grid.possible if self.has(cell.id.row, cell.column)]
+        missing = [f"{row} {titles.get(column, column)}" for row, column in self._missing_cells(grid)]
+        for column in self.columns:
+            if not any(cell.column == column for cell in selected):
+                missing.append(titles.get(column, column))
+        # Only the map has programs, so their names could not be checked before the grid began.
+        for row in filter(PROGRAM.search, self.rows):
+            if not any(row in _covering_names(cell.id.row) for cell in selected):
+                missing.append(row)
+        if not (missing or selected or self.cells):
+            missing = self.rows
+        if not missing:
+            return ""
+        return f"Nothing was tried of {listed(missing[:MAX_NAMED])}: the grid has no such cell here."
+
+    def _missing_cells(self, grid: GridResults) -> list[tuple[str, str]]:
+        present = set()
+        for cell in grid.cells:
+            present |= {(cell.id.row.label, cell.column), (cell.id.row.whole.label, cell.column)}
+        return [cell for cell in self.cells if cell not in present]
+
+
+def _covering_names(row: Row) -> set[str]:
+    """Return the names that select a row: `db/patroni` covers the rows of its roles and programs."""
+    return {row.label, replace(row, role="", role_of="").label, row.whole.label}
 
 
 def names_in(given: Sequence[str]) -> list[str]:
@@ -75,41 +85,57 @@ def names_in(given: Sequence[str]) -> list[str]:
     return [name for name in names if name]
 
 
-def wants_broken(names: Sequence[str]) -> bool:
-    """Return whether the names ask for the cells that were broken."""
-    return BROKEN in map(_comparable, names)
+def wants_failed(names: Sequence[str], rows: Collection[Row]) -> bool:
+    """Return whether the names ask for the cells that have failed. A row may have that name itself."""
+    wanted = set(map(_comparable, names))
+    return FORMER_FAILED in wanted or (FAILED in wanted and not _rows_named(FAILED, rows))
 
 
-def select(names: Sequence[str], rows: Collection[str], columns: Collection[str]) -> Selection:
-    """Return the rows and columns with some names; raises a Mistake for one that the grid lacks.
+def renamed(names: Sequence[str], titles: Titles) -> dict[str, str]:
+    """Return the present name for each of some names that an earlier release had."""
+    former = {old: new for old, new in titles.items() if old != new} | {FORMER_FAILED: FAILED}
+    return {old: new for old, new in former.items() if _comparable(old) in map(_comparable, names)}
 
-    A tier also names the rows of its units, and a unit those of all its tiers.
-    """
-    selection = Selection()
+
+def select(names: Sequence[str], rows: Collection[Row], titles: Titles) -> Selection:
+    """Return the rows and columns with some names; raises a Mistake for one that the grid lacks."""
+    selected_rows: set[str] = set()
+    selected_columns: set[str] = set()
     for name in names:
         wanted = _comparable(name)
-        named_rows = [row for row in rows if wanted in map(_comparable, _names_of(row))]
-        named_rows = named_rows or _program_rows(name, rows)
-        named_columns = [column for column in columns if _comparable(column) == wanted]
-        if not (named_rows or named_columns or wanted == BROKEN):
-            raise not_among("only", name, [*rows, *columns, BROKEN])
-        selection.rows += named_rows
-        selection.columns += [] if named_rows else named_columns
-    return Selection(rows=sorted(set(selection.rows)), columns=sorted(set(selection.columns)))
+        named_rows = _rows_named(name, rows) or _program_rows(name, rows)
+        named_columns = [old for old, new in titles.items() if wanted in (_comparable(old), _comparable(new))]
+        if named_rows:
+            selected_rows.update(row.label for row in named_rows)
+        elif named_columns:
+            selected_columns.update(named_columns)
+        elif wanted not in (FAILED, FORMER_FAILED):
+            labels = dict.fromkeys(row.label for row in rows)
+            raise not_among("only", name, [*labels, *titles.values(), FAILED])
+    return Selection(rows=sorted(selected_rows), columns=sorted(selected_columns))
 
 
-def _program_rows(name: str, rows: Collection[str]) -> list[str]:
+def _rows_named(name: str, rows: Collection[Row]) -> list[Row]:
+    return [row for row in rows if _comparable(name) in map(_comparable, _typed_names(row))]
+
+
+def _program_rows(name: str, rows: Collection[Row]) -> list[Row]:
     """Return the rows that a name like `db/patroni: only postgres` may mean; only the map has programs."""
     program = PROGRAM.search(name)
     if not program:
         return []
     wanted = _comparable(name.replace(program[0], ""))
-    named = [row for row in rows if _comparable(row) == wanted]
-    return [row.replace(whole_row(row), f"{whole_row(row)}: only {program[1]}", 1) for row in named]
+    return [replace(row, program=program[1]) for row in rows if _comparable(row.label) == wanted]
 
 
-def _names_of(row: str) -> list[str]:
-    return [row, *row.split("/")] if row == whole_row(row) else [row, row.rpartition("/")[2]]
+def _typed_names(row: Row) -> list[str]:
+    """Return the names that a user may type for a row; that of a unit also has its tier or unit alone."""
+    if row.name:  # a playbook may lie in a folder
+        return [row.label, *row.name.split("/")]
+    if not row.unit:
+        return [row.label]
+    without_tier = replace(row, tier=row.unit, unit="").label
+    return [row.label, without_tier] if row.role else [row.label, without_tier, row.tier]
 
 
 def _comparable(name: str) -> str:

@@ -7,7 +7,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ....module_utils.words import listed
-from ..redeploying import AFTER_FAILOVER, AFTER_REBOOT, UNCHANGED, Changes
+from ..redeploying import Changes
+from .columns import all_columns
+from .columns.playbooks import Playbooks, PlaybooksAfterFailover, PlaybooksAfterReboot
 from .grid_results import CellResult
 
 MAX_LISTED_TASKS = 10
@@ -23,21 +25,25 @@ def change_lines(cells: Sequence[CellResult]) -> list[str]:
 
 
 def _by_cause(cells: Sequence[CellResult]) -> dict[str, Changes]:
-    by_column = {cell.column: cell.changes for cell in cells if cell.changes is not None}
-    if UNCHANGED not in by_column:
-        return {f"Changes {column}, and perhaps in every run": own for column, own in by_column.items()}
-    unchanged = by_column[UNCHANGED]
-    failover = _without(by_column.get(AFTER_FAILOVER, {}), unchanged)
+    by_column = {cell.id.fault: cell.changes for cell in cells if cell.changes is not None}
+    if Playbooks.name not in by_column:
+        titles = {name: column.title for name, column in all_columns().items()}
+        return {
+            f"Changes {titles.get(name, name)}, and perhaps in every run": own
+            for name, own in by_column.items()
+        }
+    unchanged = by_column[Playbooks.name]
+    failover = _without(by_column.get(PlaybooksAfterFailover.name, {}), unchanged)
     # A reboot causes a failover too.
-    reboot = _without(_without(by_column.get(AFTER_REBOOT, {}), unchanged), failover)
-    always = next(cell.changes_again for cell in cells if cell.column == UNCHANGED)
+    reboot = _without(_without(by_column.get(PlaybooksAfterReboot.name, {}), unchanged), failover)
+    always = next(cell.changes_again for cell in cells if cell.id.fault == Playbooks.name)
     if always is None:  # release 0.18.0 made no second run
         causes = {"Changes in every run, or after every boot": unchanged}
     else:
-        once = "Changes once after a boot, so what it sets was never saved, or the first deployment missed it"
+        once = "Changes once after a boot, so its setting does not survive one, or the first run missed it"
         causes = {"Changes in every run": always, once: _without(unchanged, always)}
     causes["Changes only after a failover, so it may undo an election"] = failover
-    causes["Changes only after a reboot, so what it sets was never saved"] = reboot
+    causes["Changes only after a reboot, so its setting does not survive one"] = reboot
     return causes
 
 

@@ -8,10 +8,10 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from ...plan.own_tests import tests_of
+from ...records.kind import Kind, slug_of
 from ...system.accepted_failure import AcceptedFailure
 from ..fault_plan import FaultPlan
 from ..findings.statistics import Tally
-from ..outcome import as_failure, finding_name
 from ..set_aside import Accepted
 from ..space import Space
 from ..trial import Episode, Trial
@@ -91,8 +91,11 @@ class Accepting:
                 self._controls.setdefault((kind, control), Tally())
 
     def _matching(self, kind: str, plan: FaultPlan) -> list[AcceptedFailure]:
-        names = (finding_name(kind), finding_name(as_failure(kind)))
-        named = (entry for entry in self._entries if finding_name(entry.failure) in names)
+        failure = Kind.read(kind)
+        slugs = [failure.slug]
+        if failure.is_of_check:  # a user may have copied the `violated:` before its name too
+            slugs.append(slug_of(failure.short_words))
+        named = (entry for entry in self._entries if slug_of(entry.failure) in slugs)
         return [entry for entry in named if self._without(entry, plan) != plan]
 
     def _without(self, entry: AcceptedFailure, plan: FaultPlan) -> FaultPlan:

@@ -11,11 +11,13 @@ from typing import NamedTuple
 from ....module_utils.calls.names import POSITION_PREFIX, may_write
 from ....module_utils.words import listed
 from ...records.judgement import Doubt
-from ...scenario.search import SWEEPING
 from ..budget import Budget
 from ..call_plans import MAX_ROWS, Call, CallCell, CallPlans
 from ..fault_plan import FaultPlan
+from ..grid.cell_id import CellId
 from ..grid.cell_progress import MAX_VOID_RUNS, CellProgress, belongs_to
+from ..grid.columns import column_of
+from ..grid.columns.column import GridCell
 from ..grid.grid_results import CellResult, CellState
 from ..space import Space
 from ..trial import Episode, Trial
@@ -34,7 +36,7 @@ class _RowRank(NamedTuple):
 
 
 class _CellRank(NamedTuple):
-    """A cell's place in the queue; the lowest rank runs first, so a broken cell is repeated at once."""
+    """A cell's place in the queue; the lowest rank runs first, so a failed cell is repeated at once."""
 
     is_unanswered: bool
     only_reads: bool
@@ -43,23 +45,32 @@ class _CellRank(NamedTuple):
 
 
 class Calls:
-    """Fills the grid's table of calls, within its share of the time.
+    """Fills the grid's table of calls, within its `share` of the time.
 
     A first episode lists the calls. It must pass, so it also shows what the system does without a fault.
     Each further one tries a few calls between the same two services, writes first. If it fails or is void,
-    its calls are tried alone. A call that has failed alone runs again from a reset, like any broken cell.
+    its calls are tried alone. A call that has failed alone runs again from a reset, like any failed cell.
     """
 
-    def __init__(self, space: Space, budget: Budget, shard: tuple[int, int]):
+    def __init__(
+        self,
+        space: Space,
+        budget: Budget,
+        shard: tuple[int, int],
+        share: float = 1.0,
+        counts_only_fresh_runs: bool = False,
+    ):
         self._space = space
         self._budget = budget
         self._shard = shard
         self._plans = CallPlans(space)
-        self._share = 1.0 if space.profile.finishes_grid else space.subject.search.calls or SWEEPING
+        self._share = share
         self._spent_s = 0.0
         self._listed: set[str] = set()
         self._listing_runs = Counter[tuple[str, ...]]()
-        self._progress = defaultdict[CallCell, CellProgress](lambda: CellProgress(space))
+        self._progress = defaultdict[CallCell, CellProgress](
+            lambda: CellProgress(space, counts_only_fresh_runs)
+        )
         self._alone: set[CallCell] = set()
         self._confirmed_kinds: set[str] = set()
 
@@ -90,18 +101,18 @@ class Calls:
             self._listing_runs[plan.faults[0].nodes] += 1
             if has_passed:
                 self._listed.update(plan.faults[0].nodes)
-                self._plans.add(outcome.calls)
+                self._plans.add(outcome.search.calls)
             return
         # A statement that was being prepared during the listing is known only by its position afterwards.
-        self._plans.add(call for call in outcome.calls if call.name.startswith(POSITION_PREFIX))
+        self._plans.add(call for call in outcome.search.calls if call.name.startswith(POSITION_PREFIX))
         for fault in plan.faults:
             cell = self._plans.cell_of(fault)
-            if fault.id in outcome.refused:  # the call did not come, so no failure is its own
+            if fault.id in outcome.search.refused:  # the call did not come, so no failure is its own
                 self._progress[cell].void.append(episode)
                 self._alone.add(cell)
             elif has_passed or len(plan.faults) == 1:
                 self._progress[cell].record(episode)
-            elif outcome.failures or not outcome.refused:
+            elif outcome.failures or not outcome.search.refused:
                 self._alone.add(cell)
         if episode.trial.purpose == "recheck":
             self._confirmed_kinds.update(outcome.failures)
@@ -136,17 +147,17 @@ class Calls:
         named = [*selection.columns, *(column for _row, column in selection.cells)]
         return self._plans.is_on and not selection.rows and (not named or not titles.isdisjoint(named))
 
-    def names_of(self, plan: FaultPlan) -> list[str]:
-        """Return the names of the cells that a plan tries."""
+    def ids_of(self, plan: FaultPlan) -> list[CellId]:
+        """Return the cells that a plan tries."""
         cells = [self._plans.cell_of(fault) for fault in plan.faults if fault.variant in self._plans.columns]
-        return [f"{cell.call.words} {self._plans.columns[cell.variant].title}" for cell in cells]
+        return [CellId(cell.call.row, cell.variant) for cell in cells]
 
     def _cells(self) -> list[CallCell]:
         """Return the writes first, and the calls between two services in the order in which they came."""
         cells = []
         for call in sorted(self._plans.calls, key=_row_rank):
             for variant, column in self._plans.columns.items():
-                if self._space.selection.has(call.words, column.title):
+                if self._space.selection.has(call.row, column.title):
                     cells.append(CallCell(call, variant))
         return cells
 
@@ -207,20 +218,18 @@ class Calls:
         return self._space.refused_columns.get(cell.variant) or self._space.problem(self._plans.plan([cell]))
 
     def _result(self, cell: CallCell) -> CellResult:
-        column = self._plans.columns[cell.variant]
-        result = CellResult(
-            table="calls", row=cell.call.words, column=column.title, place=column.place, is_needed=False
-        )
+        column = column_of(self._plans.columns[cell.variant])
+        result = GridCell("calls", cell.call.row, column, hits=()).new_result()
         if obstacle := self._obstacle(cell):
             result.state = CellState.NOT_POSSIBLE
             result.detail = obstacle
             return result
         progress = self._progress[cell]
-        progress.fill_in(result)
+        progress.fill_in(result, column)
         result.is_open = self._is_open(cell)
         result.takes_s = round(self._budget.cost_s(self._plans.plan([cell])), 1)
-        if result.state == CellState.HELD:  # an outage may be that of another call in the episode
-            result.text = CellState.HELD.value
+        if result.state == CellState.PASSED:  # an outage may be that of another call in the episode
+            result.text = CellState.PASSED.words
         elif progress.shown and progress.shown.outcome.void == Doubt.UNREACHED:
             result.text = "not reached"
         return result

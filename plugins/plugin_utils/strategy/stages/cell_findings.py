@@ -12,8 +12,8 @@ from ...records.judgement import OUTAGE
 from ..chains import Chains
 from ..fault_plan import FaultPlan
 from ..findings.statistics import Tally
-from ..grid.cell_progress import counts_as_fresh, severity
-from ..grid.grid import CellKey, key_of
+from ..grid.cell_progress import severity
+from ..grid.cells import CellKey, key_of
 from ..grid.grid_results import FAILURES_TO_BREAK
 from ..outcome import Description
 from ..space import Space
@@ -44,7 +44,7 @@ class CellFinding(NamedTuple):
         """The failure in words. Only a long fault shows how an outage ends, so that one explains it."""
         description = self.episode.outcome.describe(self.kind)
         has_remedy = description.diagnosis and description.diagnosis.remedy
-        measured = self.measured.outcome.diagnoses.get(self.kind) if self.measured else None
+        measured = self.measured.outcome.explanations.diagnoses.get(self.kind) if self.measured else None
         return description._replace(diagnosis=measured) if measured and not has_remedy else description
 
     @property
@@ -96,7 +96,7 @@ class CellFindings:
             failed = [run for run in runs if kind in run.outcome.failures]
             if self._is_accepted(kind, failed[0].plan):
                 continue
-            earlier = [run for run in failed if kind == OUTAGE and run.outcome.began_in_outage]
+            earlier = [run for run in failed if kind == OUTAGE and run.outcome.site.began_in_outage]
             own = [run for run in failed if run not in earlier]
             if earlier:
                 yield CellFinding(kind, earlier[0], earlier[0], len(earlier), Tally(), needs_faults=False)
@@ -104,14 +104,18 @@ class CellFindings:
                 since = [run for run in runs[runs.index(own[0]) :] if run not in earlier]
                 yield self._finding(kind, own, since)
 
+    def _is_fresh(self, run: Episode) -> bool:
+        """Return whether no earlier cell is suspected of a run's failure. Attached hosts have no resets."""
+        return not (run.follows and self._space.profile.resets_system)
+
     def _finding(self, kind: str, failed: list[Episode], runs: list[Episode]) -> CellFinding:
         fresh = Tally()
         for run in runs:
-            if counts_as_fresh(run, self._space.profile):
+            if self._is_fresh(run):
                 fresh.add(run.outcome.shows(kind))
         # Its scenario is run again after a fix, so it should fail from a reset, and soon.
         episode = min(failed, key=lambda run: (bool(run.follows), run.plan.duration_ms))
-        chained = 1 if counts_as_fresh(episode, self._space.profile) else self._chained[episode.number]
+        chained = 1 if self._is_fresh(episode) else self._chained[episode.number]
         finding = CellFinding(
             kind, episode, failed[0], len(failed), fresh, needs_faults=True, chained=chained
         )

@@ -32,5 +32,5 @@ class Hangs:
         outcome = episode.outcome
         if outcome.hung:
             self.open.setdefault(episode.plan, Hang.of(outcome))
-        elif outcome.was_asked_again and not outcome.failures:
+        elif outcome.machine.was_asked_again and not outcome.failures:
             self.explained += 1

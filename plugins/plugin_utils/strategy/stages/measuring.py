@@ -83,7 +83,7 @@ class Measuring:
 
     def _take_times(self, plan: FaultPlan, outcome: Outcome) -> None:
         reaction = self._space.choices[plan.faults[0].variant].variant.measures
-        timing = outcome.timing or Timing()
+        timing = outcome.search.timing or Timing()
         measured = {}
         if timing.answers_s is not None:
             measured["answers_s"] = timing.answers_s

@@ -69,7 +69,7 @@ class ServiceSurvey:
     def next_episode(self, slot: Slot) -> Episode | None:
         """Return the next common fault on a service or connection, while the survey has time."""
         share_s = self._space.profile.shares.service_survey * self._budget.total_s(slot.left_s)
-        if self._space.columns or self._budget.spent_s >= share_s:
+        if self._space.grid_faults or self._budget.spent_s >= share_s:
             return None
         return self._checklist.first_untried(common_service_plans(self._space), slot)
 

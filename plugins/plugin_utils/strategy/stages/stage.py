@@ -8,6 +8,7 @@ from collections import Counter
 from dataclasses import dataclass
 from typing import Protocol
 
+from ...records.run_options import RunOptions
 from ..fault_plan import FaultPlan
 from ..trial import Episode, Purpose, Trial
 
@@ -16,20 +17,20 @@ from ..trial import Episode, Purpose, Trial
 class Slot:
     """A free lab, which the campaign offers to each stage in turn.
 
-    `number` and `seed` are for the episode that fills it. `running` counts the trials in the other labs, and
-    `left_s` is the rest of the budget of all labs together.
+    `number` and `seed` are for the episode that fills it. `running` counts the trials in the other labs.
     """
 
     number: int
     seed: int
     running: Counter[Trial]
     left_s: float
+    """The rest of the budget of all labs together; infinite if the campaign has no budget."""
     needs_reset: bool = False
     """Whether the lab is reset before its next episode, whichever that is."""
 
-    def fill(self, trial: Trial) -> Episode:
+    def fill(self, trial: Trial, options: RunOptions | None = None) -> Episode:
         """Return the episode that runs a trial in this slot."""
-        return Episode(number=self.number, trial=trial, seed=self.seed)
+        return Episode(number=self.number, trial=trial, seed=self.seed, options=options or RunOptions())
 
     def running_plans(self, purpose: Purpose) -> list[FaultPlan]:
         """Return the different plans that the other labs run for a purpose."""

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from ...records.judgement import NO_ANSWER, SERVER_DOWN
+from ...records.run_options import RunOptions
 from ..fault_plan import FaultPlan
 from ..plan_words import plan_words
 from ..set_aside import Suspect
@@ -43,9 +44,7 @@ class Suspects:
         for suspect in self.listed:
             trial = Trial("repeat", self._by_kind[suspect.kind][0])
             if not suspect.passed and suspect.void < MAX_VOID_REPEATS and not slot.running[trial]:
-                episode = slot.fill(trial)
-                episode.runs_alone = True
-                return episode
+                return slot.fill(trial, RunOptions(runs_alone=True))
         return None
 
     def record(self, episode: Episode) -> None:

@@ -114,7 +114,7 @@ class Sweep:
     def record(self, plan: FaultPlan, outcome: Outcome) -> None:
         """Take the outcome of one of the sweep's plans."""
         for target, fault in self._targets_in(plan):
-            traced = outcome.traced.get(fault.id, Traced())
+            traced = outcome.search.traced.get(fault.id, Traced())
             self._record_seen(target.state, traced)
             is_judged = bool(outcome.failures) or not outcome.void
             if is_judged or outcome.void == Doubt.UNREACHED:

@@ -45,7 +45,7 @@ SYSTEM = """---
 title: {name}
 {units}
 {load}
-longest_outage: 5s # FILL IN: what one crash, cut or reboot may cost in a search
+longest_outage: 5s # FILL IN: what one crash, cut or reboot may cost
 # restarts: true # a crashed service must come back by itself
 # FILL IN: each check lists what it finds
 # eventually:

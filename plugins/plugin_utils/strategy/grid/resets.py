@@ -8,10 +8,7 @@ from dataclasses import dataclass, replace
 
 from pydantic import BaseModel
 
-from .grid_results import FAILURES_TO_BREAK, CellResult, CellState
-
-COLD_START = "cold start"
-"""The kind of failure of a site that does not come back from one."""
+from .grid_results import FAILURES_TO_BREAK
 
 
 class ColdStart(BaseModel):
@@ -65,12 +62,3 @@ class ColdStarts:
         """What went wrong in the first boot that failed."""
         problem = self.first_failure.problem.removesuffix(".") if self.first_failure else ""
         return f"When all hosts boot at once, the site does not come back: {problem}."
-
-    def fill_in(self, cell: CellResult) -> None:
-        """Add what the boots have shown to the cell of the cold start, unless that has failed by itself."""
-        if cell.has_failed or self.failed + self.starved < max(self.survived, 1):
-            return
-        cell.state = CellState.BROKEN if self.is_broken else CellState.UNDECIDED
-        cell.text = "does not come back" if self.is_broken else CellState.UNDECIDED.value
-        cell.detail = self.sentence
-        cell.records = ""

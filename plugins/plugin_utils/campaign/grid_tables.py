@@ -1,0 +1,276 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The grid of a campaign as tables, for the terminal, the page and Markdown. Pure."""
+
+from __future__ import annotations
+
+import math
+from collections import Counter
+from collections.abc import Collection, Iterator, Sequence
+from typing import NamedTuple
+
+from ...module_utils.words import counted, duration, listed
+from ..records.judgement import NOT_RESTARTED, NOT_WHOLE, OUTAGE, SERVER_DOWN, TWO_HOLDERS
+from ..records.kind import Kind
+from ..records.short_names import short_names
+from ..strategy.grid.cell_id import CellId
+from ..strategy.grid.columns import all_columns
+from ..strategy.grid.grid_results import CellResult, CellState, GridResults
+from ..strategy.grid.task_changes import change_lines
+from .summary import Summary
+
+HEADS = {
+    "units": "unit",
+    "hosts": "host",
+    "connections": "connection",
+    "site": "site",
+    "playbook": "run again",
+    "calls": "call",
+}
+ROWS = {
+    "units": "a unit on one host of a tier, as TIER/UNIT; `only NAME` hits one of its programs",
+    "hosts": "one whole host of a tier",
+    "connections": "the network between hosts of two tiers that talk to each other",
+    "site": "all hosts at once",
+    "playbook": "your playbooks, on the running site",
+    "calls": "one kind of request from one service to another",
+}
+ROLES = "(active) is the host that gets the requests, or that its peers follow; (standby) is another one."
+TIMES = "A time is the longest outage during the fault. A second one, after `then`, followed the fault's end."
+CUT_SHORT = "≥: the outage lasted until the testbed ended the fault."
+FAILURES = {
+    OUTAGE: "requests failed or were slow for longer than allowed",
+    NOT_RESTARTED: "the unit crashed, and systemd did not start it again",
+    SERVER_DOWN: "a unit was still down long after the fault had ended",
+    NOT_WHOLE: "a unit runs, but lacks a port or a connection that it had before the fault",
+    TWO_HOLDERS: "two hosts had one floating address for longer than an outage may last",
+}
+"""What the words in a failed cell mean, by the kind of failure."""
+NOT_TRIED = "·"
+RUNNING = "…"
+UNREACHED = "°"
+SHOWN_CELLS = 5
+WIDTH = 110
+GAP = "   "
+
+
+class GridTable(NamedTuple):
+    """The cells of one kind of row. A row has None in the columns that do not apply to it."""
+
+    head: str
+    columns: list[str]
+    """Their titles."""
+    rows: dict[str, list[CellResult | None]]
+    host_names: dict[str, str]
+    meaning: str
+    """What one of its rows is."""
+
+    def hosts_of(self, *cells: CellResult | None) -> str:
+        """Return the hosts of those cells that have hit a single one."""
+        hosts = (cell.hosts[0] for cell in cells if cell and len(cell.hosts) == 1)
+        return ", ".join(dict.fromkeys(self.host_names[host] for host in hosts))
+
+
+def tables(grid: GridResults) -> list[GridTable]:
+    """Return the tables that have any cell which the cluster allows."""
+    result = []
+    host_names = short_names(sorted({host for cell in grid.cells for host in cell.hosts}))
+    for name, head in HEADS.items():
+        cells = [cell for cell in grid.possible if cell.table == name]
+        if not cells:
+            continue
+        faults = _shown_faults(cells)
+        by_id = {cell.id: cell for cell in cells}
+        rows = {}
+        for cell in _by_row(cells):
+            label = f"{cell.id.row.label} {UNREACHED}" if cell.is_unreached else cell.id.row.label
+            rows[label] = [by_id.get(CellId(cell.id.row, fault)) for fault in faults]
+        result.append(
+            GridTable(head, [column_title(fault) for fault in faults], rows, host_names, ROWS[name])
+        )
+    return result
+
+
+def _shown_faults(cells: Sequence[CellResult]) -> list[str]:
+    """Return the names of the columns of one table, from the left."""
+    faults = list(dict.fromkeys(cell.id.fault for cell in sorted(cells, key=lambda cell: cell.place)))
+    if cells[0].table != "calls":
+        return faults
+    # The long rows of calls would be repeated for columns that say nothing.
+    tried = {cell.id.fault for cell in cells if cell.text}
+    return [fault for fault in faults if fault in tried] or faults[:1]
+
+
+def _by_row(cells: Sequence[CellResult]) -> list[CellResult]:
+    """Return the cells so that the rows of one unit or tier stand together."""
+    order = list(dict.fromkeys(cell.id.row.whole for cell in cells))
+
+    def rank(cell: CellResult) -> tuple[int, bool, bool]:
+        row = cell.id.row
+        return order.index(row.whole), bool(row.program), not row.role
+
+    return sorted(cells, key=rank)
+
+
+def column_title(fault: str) -> str:
+    """Return the title of a column. A stored grid may have one that this release lacks."""
+    column = all_columns().get(fault)
+    return column.title if column else fault
+
+
+def cell_name(cell: CellId) -> str:
+    """Return the row and the column of a cell, as the user reads them."""
+    return f"{cell.row.label} {column_title(cell.fault)}"
+
+
+def some_cells(cells: Sequence[CellResult]) -> str:
+    """Return the first names of some cells, for a sentence."""
+    names = [cell_name(cell.id) for cell in cells[:SHOWN_CELLS]]
+    more = f" and {len(cells) - SHOWN_CELLS} more" if len(cells) > SHOWN_CELLS else ""
+    return f"the cells {', '.join(names)}{more}"
+
+
+def title(summary: Summary) -> str:
+    """Return what the cells show."""
+    what = (
+        "Longest outage and lost writes of each fault"
+        if summary.reads_back
+        else "Longest outage of each fault"
+    )
+    if summary.longest_outage_s is None:
+        outages = "outages not judged" if summary.reads_back else "not judged"
+        return f"{what} ({outages}: system.yml has no longest_outage)"
+    return f"{what} ({duration(summary.longest_outage_s)} allowed)"
+
+
+def cell_words(cell: CellResult | None) -> str:
+    """Return the text of a cell, with the mark of a failure and what it said before."""
+    if cell is None:
+        return ""
+    text = cell.marked_text if cell.text else NOT_TRIED
+    return f"{text} (was {cell.was})" if cell.was else text
+
+
+def meanings(grid: GridResults) -> dict[str, str]:
+    """Return what each column of a grid does, by its title and in the order of the tables."""
+    known = {column.title: column.meaning for column in all_columns().values()}
+    shown: dict[str, str] = {}
+    for table in tables(grid):
+        shown |= {title: known[title] for title in table.columns if known.get(title)}
+    return shown
+
+
+def explanations(grid: GridResults) -> Iterator[str]:
+    """Yield the meaning of the columns that have a failed cell, or several faults on the hosts of a tier."""
+    columns = all_columns()
+    wanted = set()
+    for cell in grid.cells:
+        has_several_faults = (
+            cell.table == "hosts" and cell.id.fault in columns and columns[cell.id.fault].is_long
+        )
+        if cell.has_failed or has_several_faults:
+            wanted.add(column_title(cell.id.fault))
+    yield from (f"{title}: {meaning}." for title, meaning in meanings(grid).items() if title in wanted)
+
+
+def marks(grid: GridResults) -> Iterator[str]:
+    """Yield the meaning of the times, marks and failures that a grid shows."""
+    states = {cell.state for cell in grid.cells}
+    if any(cell.longest_s for cell in grid.cells):
+        yield TIMES
+    if any(cell.is_cut_short for cell in grid.cells):
+        yield CUT_SHORT
+    if CellState.FAILED_ONCE in states:
+        yield "✗?: the cell failed once, and then passed or was not repeated."
+    for kind, meaning in FAILURES.items():
+        if any(kind in cell.kinds for cell in grid.cells):
+            yield f"{Kind(kind).short_words}: {meaning}."
+    if any(cell.id.row.role for cell in grid.cells):
+        yield ROLES
+    if any(cell.is_unreached for cell in grid.cells):
+        yield f"{UNREACHED}: no request of the load passes through this unit."
+
+
+def progress(grid: GridResults) -> str:
+    """Return how far the grid has got; empty without one."""
+    if not grid.cells:
+        return ""
+    failed = sum(cell.has_failed for cell in grid.cells)
+    tried = len(grid.possible) - len(grid.untried)
+    inconclusive = len(grid.unanswered) - len(grid.untried)
+    words = f"{tried} of {counted(len(grid.possible), 'cell')} tried, {failed} failed"
+    return f"{words}, {inconclusive} inconclusive" if inconclusive else words
+
+
+def done_words(grid: GridResults) -> str:
+    """Return how many cells have had all their runs."""
+    done = sum(bool(cell.text) and not cell.is_open for cell in grid.possible)
+    return f"{done} of {counted(len(grid.possible), 'cell')} done"
+
+
+def live_lines(grid: GridResults, running: Collection[CellId]) -> list[str]:
+    """Return the tables as compact text, with a mark in the cells that are running."""
+    marked = [
+        cell.model_copy(update={"text": cell.text + RUNNING}) if cell.id in running else cell
+        for cell in grid.cells
+    ]
+    blocks = (block for table in tables(GridResults(cells=marked)) for block in _blocks(text_rows(table)))
+    return [line for block in blocks for line in block.splitlines()]
+
+
+def legend(grid: GridResults) -> Iterator[str]:
+    """Yield how many cells are in each state, what the playbooks have changed, and what is impossible."""
+    counts = Counter(cell.state for cell in grid.possible)
+    parts = [f"{counts[CellState.PASSED]} passed", f"{counts[CellState.FAILED]} failed twice (✗)"]
+    if once := counts[CellState.FAILED_ONCE]:
+        parts.append(f"{once} failed once (✗?)")
+    if inconclusive := counts[CellState.INCONCLUSIVE]:
+        parts.append(f"{inconclusive} inconclusive")
+    if untried := grid.untried:
+        minutes = math.ceil(sum(cell.takes_s for cell in untried) / 60)
+        parts.append(f"{len(untried)} not tried ({NOT_TRIED}), which would take one lab about {minutes} min")
+    yield f"{counted(len(grid.possible), 'cell')}: {', '.join(parts)}."
+    inconclusive_cells = [cell for cell in grid.cells if cell.state == CellState.INCONCLUSIVE]
+    for cell in inconclusive_cells[:SHOWN_CELLS]:
+        yield f"Inconclusive: {cell_name(cell.id)}: {cell.detail}"
+    if grid.gap:
+        yield grid.gap
+    yield from change_lines(grid.cells)
+    by_reason: dict[str, list[CellResult]] = {}
+    for cell in grid.cells:
+        if cell.state == CellState.NOT_POSSIBLE:
+            by_reason.setdefault(cell.detail, []).append(cell)
+    for reason, cells in by_reason.items():
+        columns = listed(list(dict.fromkeys(column_title(cell.id.fault) for cell in cells)))
+        yield f"Left out: {columns}. This cluster refuses such a fault ({reason.removesuffix('.')})."
+
+
+def terminal_text(summary: Summary) -> str:
+    """Return the grid as aligned text; empty without one."""
+    if not summary.grid.cells:
+        return ""
+    blocks = [block for table in tables(summary.grid) for block in _blocks(text_rows(table))]
+    grid = summary.grid
+    notes = ["\n".join(legend(grid)), "\n".join([*marks(grid), *explanations(grid)])]
+    return "\n\n".join(filter(None, [title(summary), *blocks, *notes]))
+
+
+def text_rows(table: GridTable) -> list[list[str]]:
+    """Return the head and the rows of a table as text; the second column has the hosts that were hit."""
+    hosts = {row: table.hosts_of(*cells) for row, cells in table.rows.items()}
+    rows = [[row, hosts[row], *map(cell_words, cells)] for row, cells in table.rows.items()]
+    lines = [[table.head, "on", *table.columns], *rows]
+    return lines if any(hosts.values()) else [[line[0], *line[2:]] for line in lines]
+
+
+def _blocks(rows: Sequence[Sequence[str]]) -> Iterator[str]:
+    """Yield a table in parts that fit the terminal, each with the first column."""
+    widths = [max(len(row[place]) for row in rows) for place in range(len(rows[0]))]
+    parts: list[list[int]] = []
+    for place in range(1, len(widths)):
+        if not parts or sum(widths[own] + len(GAP) for own in parts[-1]) + widths[place] > WIDTH:
+            parts.append([0])
+        parts[-1].append(place)
+    for places in parts:
+        lines = (GAP.join(row[place].ljust(widths[place]) for place in places).rstrip() for row in rows)
+        yield "\n".join(lines)

@@ -1,0 +1,50 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The columns of the grid. To add one, write its module, and list it in `COLUMNS`.
+
+A column with a single fault needs neither: its fault type lists it among its `cells`.
+"""
+
+from __future__ import annotations
+
+from .....module_utils.fault import fault_class, fault_kinds
+from .....module_utils.fault_variant import AT_A_CALL, COLD, FROM_PEERS, ISOLATES, Cell
+from .at_a_call import AtACall
+from .boot_without_network import BootWithoutNetwork
+from .cold_start import ColdStart
+from .column import Column
+from .cut_from_peers import CutFromPeers
+from .cut_off import CutOff
+from .no_fault import NoFault
+from .playbooks import Playbooks, PlaybooksAfterFailover, PlaybooksAfterReboot
+from .rolling_partition import RollingPartition
+from .single_fault import SingleFault
+
+COLUMNS: tuple[Column, ...] = (
+    NoFault(),
+    Playbooks(),
+    PlaybooksAfterFailover(),
+    PlaybooksAfterReboot(),
+    RollingPartition(),
+    BootWithoutNetwork(),
+)
+_BY_PART = {ISOLATES: CutOff, FROM_PEERS: CutFromPeers, COLD: ColdStart, AT_A_CALL: AtACall}
+"""The single faults that differ from the usual, by the `part` that their variant plays."""
+
+
+def all_columns() -> dict[str, Column]:
+    """Return the listed columns and those of the fault types, by name."""
+    columns = list(COLUMNS)
+    for kind in fault_kinds():
+        for variant in fault_class(kind).cells:
+            if variant.title:  # the others only serve as parts of cells
+                columns.append(column_of(variant))
+    return {column.name: column for column in columns}
+
+
+def column_of(variant: Cell) -> SingleFault:
+    """Return the column that tries one variant alone."""
+    for part, column in _BY_PART.items():
+        if part in variant.part:
+            return column(variant)
+    return SingleFault(variant)

@@ -1,0 +1,25 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The column without a fault. Its run maps the site, and shows what fails anyway."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...space import Space
+from ..cell_id import ALL_HOSTS
+from .column import Column, GridCell
+
+
+class NoFault(Column):
+    """Runs only the load."""
+
+    name = "no-fault"
+    title = "no fault"
+    meaning = "only the load runs"
+    place = 0
+    is_long = True
+
+    def cells(self, space: Space) -> Iterator[GridCell]:
+        """Yield one cell for the whole site."""
+        yield GridCell("site", ALL_HOSTS, self, hits=(), is_needed=True)

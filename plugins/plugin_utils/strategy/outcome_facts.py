@@ -1,0 +1,118 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The parts of an outcome that change no verdict, from the results of a judged episode. Pure."""
+
+from __future__ import annotations
+
+from ..judge.holdings import overlaps, unexplained
+from ..judge.machine import cannot_carry, starvation_words
+from ..judge.outages import longest
+from ..judge.rules.floating_addresses import WORTH_A_NOTE_S
+from ..records.outage import FaultCost
+from ..records.results import Results
+from ..records.run_records import RunRecords
+from .calls import calls_in
+from .outcome import MachineFacts, SearchFacts, SeenCheck, SiteFacts
+from .real_times import real_times
+from .redeploying import Redeployed
+from .timing import observe
+from .traced import traced_in
+
+MAX_HOLDINGS = 50
+MAX_LOSSES = 3
+
+
+def site_facts(results: Results, records: RunRecords) -> SiteFacts:
+    """Return what an episode showed about the site."""
+    facts = SiteFacts(
+        connections=_connections(records),
+        cost=_cost(results),
+        losses=sorted(results.losses, key=lambda loss: -loss.count)[:MAX_LOSSES],
+        lost=sum(loss.count for loss in results.losses),
+        stayed_down=any(fault.stayed_down for fault in results.faults),
+        two_holders_s=_two_holders_s(results, records),
+        was_still_stopping=_was_still_stopping(results),
+        late_s=max((fault.late_ms or 0.0 for fault in results.faults if not fault.proved), default=0) / 1000,
+        redeployed=Redeployed.of(results),
+        began_in_outage=any(outage.began_before for outage in results.outages),
+    )
+    for holding in reversed(results.holdings[:MAX_HOLDINGS]):  # so that the first holder stays
+        facts.holders[holding.address] = holding.node
+    if records.plan:
+        facts.roles = {name: role.node for name, role in records.plan.site.roles.items()}
+    if records.maps:
+        facts.site_map = records.maps.loaded
+        facts.takeover = records.maps.takeover
+    return facts
+
+
+def search_facts(results: Results, records: RunRecords, may_stray: bool) -> SearchFacts:
+    """Return what an episode has covered; its faults `may_stray` from their planned times."""
+    return SearchFacts(
+        real_times=real_times(results.faults) if may_stray else {},
+        timing=observe(results, records),
+        traced=traced_in(results, records),
+        calls=calls_in(results),
+        refused=_missed_faults(results),
+        caught=results.would_have_caught,
+        seen={SeenCheck(check.rule, check.name).key: check.is_seen for check in results.named_checks},
+        exits=sum(exit_.count for exit_ in results.exits if exit_.verdict == "pass"),
+    )
+
+
+def machine_facts(results: Results, records: RunRecords) -> MachineFacts:
+    """Return how well the machine has carried the lab."""
+    facts = MachineFacts(was_asked_again=bool(records.run.get("asked_again")))
+    if machine := results.machine:
+        facts.busy = round(1 - machine.idle, 2)
+        facts.lab_share = machine.lab
+        if cannot_carry(machine):
+            facts.starvation = starvation_words(machine)
+    return facts
+
+
+def _two_holders_s(results: Results, records: RunRecords) -> float:
+    plan = records.plan
+    periods = (unexplained(overlap, plan, results.faults) for overlap in overlaps(results.holdings) if plan)
+    longest_s = max((period.length_s for period in periods), default=0.0)
+    return round(longest_s, 1) if longest_s > WORTH_A_NOTE_S else 0.0
+
+
+def _was_still_stopping(results: Results) -> bool:
+    nodes = (node for fault in results.faults for node in fault.evidence.nodes.values())
+    return any(node.figures.get("stopping") for node in nodes)
+
+
+def _missed_faults(results: Results) -> list[str]:
+    """Return the ids of the faults that a node has reported as missed."""
+    missed = []
+    for fault in results.faults:
+        if any("missed" in node.figures for node in fault.evidence.nodes.values()):
+            missed.append(fault.id)
+    return missed
+
+
+def _cost(results: Results) -> FaultCost | None:
+    if results.outages_unknown:
+        return None
+    costs = [fault.cost for fault in results.faults if fault.cost]
+    own = [outage for outage in results.outages if not outage.began_before]
+    unanswered = results.load.operations - results.load.answered
+    return FaultCost(
+        during=longest([outage for outage in own if not outage.after]),
+        after=longest([outage for outage in own if outage.after]),
+        failed=sum(cost.failed for cost in costs) if results.faults else unanswered,
+        failed_after=sum(cost.failed_after for cost in costs),
+    )
+
+
+def _connections(records: RunRecords) -> list[tuple[str, str]]:
+    """Return the pairs of members that talked to each other.
+
+    The load's requests to a floating address do not count: cutting them would only take the load away.
+    """
+    if not (records.plan and records.maps and records.maps.loaded):
+        return []
+    flows = (flow for flow in records.maps.loaded.flows if not (flow.is_load and flow.via))
+    pairs = {(flow.caller.host, flow.callee.host) for flow in flows if flow.caller.host != flow.callee.host}
+    return sorted({(min(pair), max(pair)) for pair in pairs if set(pair) <= set(records.plan.members)})
