@@ -11,13 +11,17 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Collection, Iterator
+from itertools import groupby
+from typing import Optional
 
 from ..words import counted
 from .receipts import Acknowledged
-from .sighting import FOUND, NOTHING, UNDECIDED, Result
+from .sighting import FOUND, NOTHING, UNDECIDED, Result, Stretches
 
 MAX_SHOWN = 10
 """So many missing ids are named, and as many repeated ones."""
+MAX_STRETCHES = 1000
+"""Missing ids that are scattered more widely are only counted, which keeps a sighting small."""
 _PART_OF_PREFIX = re.compile(r"[0-9a-f]{4,}")
 
 
@@ -39,10 +43,24 @@ def compare_ids(listing: str, own: Acknowledged, earlier: Acknowledged) -> Resul
             origin = " of an earlier episode" if one.partition("-")[0] in earlier else ""
             state = f"there {counts[one]} times" if one in counts else "missing"
             lines.append(f"{one}{origin} is {state}")
-        return Result(FOUND, "\n".join(lines), len(missing) + len(repeated))
+        size = len(missing) + len(repeated)
+        return Result(FOUND, "\n".join(lines), size, missing=_missing_stretches(own, counts))
     if not any(own.values()):
         return Result(UNDECIDED, "nothing was acknowledged, as no run of the load's command succeeded.")
     return Result(NOTHING)
+
+
+def _missing_stretches(own: Acknowledged, listed: Collection[str]) -> Optional[Stretches]:
+    """Return the stretches of acknowledged ids that are not listed; None if there are none, or too many."""
+    stretches: Stretches = {}
+    for prefix, numbers in own.items():
+        ids = [f"{prefix}-{number}" for number in sorted(numbers, key=int)]
+        for is_listed, neighbours in groupby(ids, key=lambda testbed_id: testbed_id in listed):
+            if not is_listed:
+                stretch = [int(testbed_id.partition("-")[2]) for testbed_id in neighbours]
+                stretches.setdefault(prefix, []).append([stretch[0], stretch[-1]])
+    count = sum(map(len, stretches.values()))
+    return stretches if 0 < count <= MAX_STRETCHES else None
 
 
 def _first_and_last(ids: list[str]) -> list[str]:

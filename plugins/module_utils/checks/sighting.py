@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple
+from typing import NamedTuple, Optional
 
 ALWAYS, EVENTUALLY, SOMETIMES = RULES = "always", "eventually", "sometimes"
 FOUND, NOTHING, UNABLE, UNREACHED = "found", "nothing", "unable", "unreached"
@@ -15,6 +15,8 @@ UNDECIDED = "undecided"
 EVENT = "sighting"
 """The event in the ledger."""
 MOST_OUTPUT = 2000
+Stretches = dict[str, list[list[int]]]
+"""For the prefix of each generator, the first and the last number of each stretch of ids, in order."""
 
 
 class Result(NamedTuple):
@@ -24,6 +26,7 @@ class Result(NamedTuple):
     output: str = ""
     size: int = 0
     may_be_violation: bool = False
+    missing: Optional[Stretches] = None
 
 
 class Sighting(NamedTuple):
@@ -36,5 +39,7 @@ class Sighting(NamedTuple):
     size: int = 0
     may_be_violation: bool = False
     """Of an error: the check's own program or endpoint has reported it, so it may mean a violation."""
+    missing: Optional[Stretches] = None
+    """Of a check that lists ids: it lacks every id in these stretches that this run has acknowledged."""
     times: int = 1
     """Of an error: how many this sighting stands for."""

@@ -11,6 +11,7 @@ from typing import Any, Protocol
 
 from ..records.anomaly_kinds import gravest_first, rank
 from ..records.history import Operation
+from ..records.read_back import Write
 from ..records.results import Anomaly, CheckDetail, JudgedCheck
 from .anomaly import anomaly, ended_ns
 
@@ -46,6 +47,8 @@ class Finding:
     """How many of these cases are writes that got no answer, and were only read."""
     difference: int = 0
     """By how much the nodes differ, if they have diverged."""
+    lost_write: Write | None = None
+    """The write that is gone. A checker that names it must also take the argument `allows_losses`."""
 
 
 def concluded(
@@ -91,14 +94,16 @@ def result_of(
     for finding in findings:
         by_key[finding.key].append(finding)
     anomalies = [anomaly_of(own, value_of) for _key, own in sorted(by_key.items())]
-    losses = (finding for own in by_key.values() for finding in own if finding.kind == "lost")
+    losses = [finding for own in by_key.values() for finding in own if finding.kind == "lost"]
     if unacknowledged := sum(loss.unacknowledged for loss in losses):
         figures[LOST_UNACKNOWLEDGED] = unacknowledged
     undecided = {key: why for key, why in doubts.items() if key not in by_key}
     if undecided:
         key, why = min(undecided.items())
         why_empty = f"{len(undecided)} of {keys} keys undecided; {key}: {why}"
-    return concluded(name, keys, operations, anomalies, len(undecided), why_empty, **figures)
+    check = concluded(name, keys, operations, anomalies, len(undecided), why_empty, **figures)
+    check.lost_writes = [loss.lost_write for loss in losses if loss.lost_write]
+    return check
 
 
 def under_promise(check: JudgedCheck, promise: str, allowed: Iterable[Finding]) -> JudgedCheck:

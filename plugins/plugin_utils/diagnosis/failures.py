@@ -122,7 +122,8 @@ def _of_two_holders(scene: Scene, judgement: Judgement) -> Diagnosis:
 
 
 def _of_lost_writes(scene: Scene) -> Diagnosis | None:
-    loss = max(scene.results.losses, key=lambda loss: loss.count, default=None)
+    of_stores = [loss for loss in scene.results.losses if not loss.check]
+    loss = max(of_stores, key=lambda loss: loss.count, default=None)
     if loss is None:
         return None
     faults = scene.plan.faults

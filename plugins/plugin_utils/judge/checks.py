@@ -67,19 +67,24 @@ def run_checks(
         except LookupError:
             checks.append(_no_check(name, f"There is no checker for workload {name!r} of {system}."))
             continue
-        checks += [_check(name, plan, records, checker) for checker in own.values()]
+        for checker in own.values():
+            check = _check(name, plan, records, checker)
+            if check.lost_writes and plan.checks.longest_loss_s:
+                check.apart_from_losses = _check(name, plan, records, checker, allows_losses=True)
+            checks.append(check)
     return checks
 
 
-def _check(workload: str, plan: Plan, records: RunRecords, checker: Checker) -> JudgedCheck:
+def _check(workload: str, plan: Plan, records: RunRecords, checker: Checker, **options: bool) -> JudgedCheck:
     operations, clock_error_ns = history_of(workload, plan, records)
     gaps = history_gaps(plan, records)
     try:
-        check = checker(operations, clock_error_ns, bool(gaps))
+        check = checker(operations, clock_error_ns, bool(gaps), **options)
     except Exception as error:
         # A crashed checker decides nothing, but the rest of the run can still be judged.
         what = f"{type(error).__name__}: {error}"
         return _no_check(workload, f"The checker of workload {workload!r} crashed: {what}.")
+    # Without the options: until a stale element comes back, the start of a history shows it as lost.
     explain(check, checker, operations, clock_error_ns, bool(gaps))
     if gaps and check.verdict == "pass":
         check.verdict = "unknown"

@@ -14,7 +14,6 @@ from .client_errors import answered_meanwhile
 from .evidence import RunEvidence
 from .limit import load_steps
 from .load_proof import load_results, may_have_measured_itself
-from .losses import acknowledged_before, find_losses
 from .outages import cost_of
 from .playbooks import ending_of, task_costs
 
@@ -66,16 +65,6 @@ def _of_outages(evidence: RunEvidence) -> Fields:
     return {"outages": outages.found}
 
 
-def _of_losses(evidence: RunEvidence) -> Fields:
-    names = {part.generator: part.name for part in evidence.plan.load}
-    losses = []
-    for read in evidence.records.reads:
-        if not read.error:
-            acknowledged = acknowledged_before(read, evidence.records.operations)
-            losses += find_losses(read, acknowledged, names[read.generators[0]])
-    return {"losses": losses}
-
-
 def _of_holdings(evidence: RunEvidence) -> Fields:
     return {"holdings": evidence.holdings}
 
@@ -104,4 +93,4 @@ def _was_active(fault: JudgedFault, plan: Plan, at_s: float) -> bool:
     return fault.applied_s is not None and from_s <= at_s <= to_s
 
 
-FIGURES = (_of_run, _of_faults, _of_load, _of_outages, _of_losses, _of_holdings, _of_playbooks)
+FIGURES = (_of_run, _of_faults, _of_load, _of_outages, _of_holdings, _of_playbooks)

@@ -1,42 +1,94 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The acknowledged writes that a store did not have when it was read back (docs/reference/loads.md). Pure."""
+"""Judge lost writes against `longest_loss` (docs/reference/loads.md#lost-writes). Pure.
+
+Three rules find lost writes: `lost_writes` in a store, `history` in a set, and `named_checks` among listed
+ids. Each passes them to `judge_losses`, and keeps its own kind of failure if they are not allowed.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
 
-from ...module_utils.load.schedule import NS
-from ..records.history import Operation
-from ..records.read_back import Loss, ReadBack
+from ...module_utils.words import duration, listed
+from ..inputs.printable import printable
+from ..records.judgement import Judgement
+from ..records.read_back import Loss, Write
+from .evidence import RunEvidence
 
 GAP_S = 5.0
 """Lost writes that lie further apart are two losses, as those before a pause and after it are."""
 LOSSES_PER_FAULT = 2
 """A fault can move the primary when it starts, and again when it is healed."""
+MAX_NAMED = 3
 
 
-def acknowledged_before(read: ReadBack, operations: Iterable[Operation]) -> list[tuple[float, str]]:
-    """Return the time and the value of each write that a read must have, in their order."""
-    writes = []
-    for write in operations:
-        if write.generator in read.generators and write.outcome == "ok" and write.complete_ns is not None:
-            writes.append((write.complete_ns / NS, write.value))
-    return sorted(write for write in writes if write[0] < read.at_s)
+@dataclass(frozen=True)
+class JudgedLosses:
+    """The losses of one store or check, and the `failing` ones, which `longest_loss` does not cover."""
+
+    losses: list[Loss]
+    failing: list[Loss]
+    longest_s: float
+
+    @property
+    def when(self) -> str:
+        """When the writes were acknowledged, and how many seconds they span."""
+        periods = []
+        for loss in self.losses[:MAX_NAMED]:
+            if loss.count == 1:
+                periods.append(f"at {loss.from_s:.1f} s")
+            else:
+                periods.append(f"within {loss.length_s:.1f} s from {loss.from_s:.1f} s on")
+        return listed([*periods, "later"] if len(self.losses) > MAX_NAMED else periods)
+
+    @property
+    def limit(self) -> str:
+        """The sentence that states what failing losses have exceeded."""
+        return f"longest_loss allows only {duration(self.longest_s)}, at most twice for each fault."
+
+    def as_note(self, total: str) -> Judgement:
+        """Return the note on allowed losses; `total` is a clause such as `2 of 9 writes were lost`."""
+        summary = f"{total}, {self.when}. longest_loss allows {duration(self.longest_s)}."
+        return Judgement(verdict="pass", summary=summary, losses=self.losses)
+
+    def added_to(self, failure: Judgement) -> Judgement:
+        """Return a check's own failure with the losses, and with the limit if they have exceeded one."""
+        sentences = [failure.evidence]
+        if self.longest_s:
+            sentences.insert(0, f"The writes were acknowledged {self.when}. {self.limit}")
+        return failure.model_copy(update={"losses": self.losses, "evidence": " ".join(sentences).strip()})
 
 
-def find_losses(read: ReadBack, acknowledged: Sequence[tuple[float, str]], load: str) -> list[Loss]:
-    """Return what a complete read lacks."""
+def judge_losses(
+    lost: Iterable[Write], evidence: RunEvidence, load: str = "", check: str = "", may_allow: bool = True
+) -> JudgedLosses:
+    """Join the lost writes of one store or check into losses, and decide whether the plan allows them."""
+    plan = evidence.plan
+    longest_s = plan.checks.longest_loss_s if may_allow else 0.0
+    fault_starts_s = []
+    if longest_s:  # otherwise the failure stands, even if the records of the faults are damaged
+        applied = (fault for fault in evidence.faults if fault.applied_s is not None)
+        fault_starts_s = [fault.window(plan.fault(fault.id))[0] for fault in applied]
+    losses = as_losses(lost, load, check)
+    failing = unexplained(losses, longest_s, fault_starts_s)
+    for loss in losses:
+        loss.is_allowed = not failing
+    return JudgedLosses(losses, failing, longest_s)
+
+
+def as_losses(lost: Iterable[Write], load: str = "", check: str = "") -> list[Loss]:
+    """Join the lost writes that followed each other closely."""
     losses: list[Loss] = []
-    for at_s, value in acknowledged:
-        if read.has(value):
-            continue
-        rounded_s = round(at_s, 3)
-        if losses and rounded_s - losses[-1].to_s <= GAP_S:
+    for write in sorted(lost, key=lambda write: write.at_s):
+        at_s = round(write.at_s, 3)
+        if losses and at_s - losses[-1].to_s <= GAP_S:
             losses[-1].count += 1
-            losses[-1].to_s = rounded_s
+            losses[-1].to_s = at_s
         else:
-            losses.append(Loss(load=load, count=1, from_s=rounded_s, to_s=rounded_s, first_value=value))
+            value = printable(str(write.value))
+            losses.append(Loss(load=load, check=check, count=1, from_s=at_s, to_s=at_s, first_value=value))
     return losses
 
 

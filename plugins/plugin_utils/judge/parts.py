@@ -16,9 +16,11 @@ def final_part(judgement: Judgement) -> Any:
     is_milder = gravest([judgement.verdict, part.verdict]) != judgement.verdict
     changes = {"verdict": judgement.verdict if is_milder else part.verdict}
     final = part.model_copy(update={**changes, "reason": judgement.reason or part.reason})
-    if isinstance(final, JudgedCheck) and judgement.excuse:
-        return _without_anomalies(final)
-    return final
+    if not isinstance(final, JudgedCheck):
+        return final
+    # The results have these as `losses`, and must equal those that are read from their file.
+    final = final.model_copy(update={"lost_writes": [], "apart_from_losses": None})
+    return _without_anomalies(final) if judgement.excuse else final
 
 
 def _without_anomalies(check: JudgedCheck) -> JudgedCheck:

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from ..records.judgement import Doubt, Judgement, gravest, undecided
+from ..records.read_back import Loss
 from ..records.results import (
     DownServer,
     JudgedCheck,
@@ -46,7 +47,7 @@ def results_of(name: str, evidence: RunEvidence, figures: Mapping[str, Any]) -> 
         scenario=plan.scenario.name,
         seed=plan.seed,
         verdict=gravest(judgement.verdict for judgement in judgements),
-        judgements=[judgement.model_copy(update={"part": None}) for judgement in judgements],
+        judgements=[judgement.model_copy(update={"part": None, "losses": []}) for judgement in judgements],
         reasons=_sentences([*failures, *doubts]),
         notes=_sentences(notes),
         criteria=sorted(evidence.parts(JudgedCriterion), key=lambda criterion: order.index(criterion.name)),
@@ -55,6 +56,7 @@ def results_of(name: str, evidence: RunEvidence, figures: Mapping[str, Any]) -> 
         recovery=list({part.reason: part for part in evidence.parts(JudgedRecovery)}.values()),
         down=evidence.parts(DownServer),
         exits=evidence.parts(ServerExit),
+        losses=_losses(judgements),
         would_have_caught=evidence.records.would_have_caught or [],
         **figures,
     )
@@ -68,6 +70,17 @@ def without_plan(name: str, records: RunRecords, refusals: Sequence[str]) -> Res
     ]
     scenario = str(records.run.get("scenario", ""))
     return Results(run=name, scenario=scenario, verdict="unknown", judgements=judgements, reasons=reasons)
+
+
+def _losses(judgements: Iterable[Judgement]) -> list[Loss]:
+    """Return the losses that are certain. Writes that several checks have missed are listed once."""
+    by_writes: dict[tuple[str, int, float, float], Loss] = {}
+    for judgement in judgements:
+        if judgement.verdict == "unknown":  # the writes may still have been on their way
+            continue
+        for loss in judgement.losses:
+            by_writes.setdefault((loss.first_value, loss.count, loss.from_s, loss.to_s), loss)
+    return list(by_writes.values())
 
 
 def _note_rank(note: Judgement) -> NoteRank:

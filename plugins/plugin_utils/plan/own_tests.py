@@ -82,11 +82,11 @@ def exempt_units(system: str, cluster: ClusterView) -> dict[str, list[str]]:
 
 
 def planned_checks(system: str, cluster: ClusterView) -> dict[str, Any] | None:
-    """Return the `checks` of a plan; None if its hosts have nothing to ask or to watch. Raises ValueError."""
+    """Return the `checks` of a plan; None if there is nothing to ask, watch or allow. Raises ValueError."""
     tests = tests_of(system, cluster)
     has_own = tests.checks or tests.verify or tests.named_loads or tests.antithesis is not None
     if not (has_own or cluster.floating_addresses or is_application(system, cluster)):
-        return None
+        return {"longest_loss_s": tests.longest_loss} if tests.longest_loss else None
     nodes = list(cluster.layout(system).service_names())
     checks = {
         "named": [_planned(*each, system, cluster) for each in tests.checks],

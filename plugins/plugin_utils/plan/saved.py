@@ -179,7 +179,7 @@ def _within(plan: Plan, cluster: ClusterView) -> Iterator[Mistake]:
     if misnamed := list(naming_problems(system, cluster)):
         raise tests_of(system, cluster).source.refused(misnamed)
     checks = PlannedChecks.model_validate(planned_checks(system, cluster) or {})
-    has_judges = checks.named or checks.assertions or checks.verify.paths
+    has_judges = checks.named or checks.assertions or checks.verify.paths or checks.longest_loss_s
     if plan.checks != checks and (plan.checks != PlannedChecks() or has_judges):
         yield Mistake(
             "checks", given="others than those of system.yml", allowed="as compiled. Run the scenario instead"

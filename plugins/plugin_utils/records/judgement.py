@@ -10,6 +10,8 @@ from typing import Any, Literal
 
 from pydantic import BaseModel, Field
 
+from .read_back import Loss
+
 Verdict = Literal["pass", "unknown", "fail"]
 GRAVEST_FIRST: tuple[Verdict, ...] = ("fail", "unknown", "pass")
 
@@ -119,6 +121,8 @@ class Judgement(BaseModel):
     excuse: Excuse | None = None
     part: Any = Field(default=None, exclude=True)
     """Its entry in another list of the results, such as a `JudgedCriterion`."""
+    losses: list[Loss] = Field(default=[], exclude=True)
+    """Its entries in the `losses` of the results."""
 
     @property
     def reason(self) -> str:

@@ -30,7 +30,7 @@ from .outage import FaultCost, Holding, Outage
 from .plan_criteria import PlannedSteadyState
 from .plan_faults import PlannedFault
 from .playbook_runs import JudgedPlaybook
-from .read_back import Loss
+from .read_back import Loss, Write
 from .run_records import write_json
 
 NAME = "results.json"
@@ -144,6 +144,10 @@ class JudgedCheck(Part):
     """The promise that was checked, if it is weaker than the default."""
     allowed: dict[str, int] = {}
     """How often each kind of anomaly occurred that the promise allows."""
+    lost_writes: list[Write] = Field(default=[], exclude=True)
+    """The writes behind its anomalies of the kind `lost`, if the checker can name each one."""
+    apart_from_losses: JudgedCheck | None = Field(default=None, exclude=True)
+    """What the checker concludes if those writes may be lost; only if the plan has `longest_loss`."""
 
     @computed_field  # type: ignore[prop-decorator]
     @property
@@ -406,7 +410,7 @@ class Results(Part):
     outages_unknown: str = ""
     """Why outages could not be measured."""
     losses: list[Loss] = []
-    """The acknowledged writes that the stores of the load have lost, whether or not that is allowed."""
+    """The acknowledged writes that were lost, whether or not `longest_loss` allows that."""
     playbooks: list[JudgedPlaybook] = []
     holdings: list[Holding] = []
     load: LoadResults = LoadResults()

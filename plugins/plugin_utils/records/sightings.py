@@ -14,6 +14,7 @@ from ...module_utils.checks.sighting import EVENT, FOUND, MOST_OUTPUT, NOTHING, 
 from ..inputs.printable import printable
 from .log_errors import log_errors
 from .plan import Plan
+from .read_back import Stretches
 
 CHECKS = "checks.jsonl"
 """Has what the controller asked before and after the load."""
@@ -37,6 +38,7 @@ class Seen(BaseModel):
     output: Annotated[str, AfterValidator(_lines)] = ""
     size: int = 0
     may_be_violation: bool = False
+    missing: Stretches | None = None
     times: PositiveInt = 1
     node: Annotated[str, AfterValidator(printable)]
     phase: str = DURING

@@ -123,8 +123,10 @@ def _facts(results: Results) -> list[str]:
             continue
         if name != "data_consistency":
             facts.append(MEASURED[name].format(actual=amount(measured[name].actual, measured[name].unit)))
-        elif measured[name].actual == 1.0 and not weaker:
+        elif measured[name].actual == 1.0 and not weaker and not results.losses:
             facts.append("no data was lost or contradicted")
+    if lost := sum(loss.count for loss in results.losses):
+        facts.append(f"{counted(lost, 'write')} {'was' if lost == 1 else 'were'} lost within longest_loss")
     if held := sum(one.result == "held" for one in results.named_checks):
         facts.append(f"{counted(held, 'check')} held")
     if erring := sum(bool(one.errors) for one in results.named_checks):

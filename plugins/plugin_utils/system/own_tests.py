@@ -266,8 +266,8 @@ class OwnTests(HandWritten):
     longest_loss: (
         Annotated[Duration, Field(le=MAX_PROMISED_LOSS_S), durations(0, MAX_PROMISED_LOSS_S)] | None
     ) = None
-    """How many seconds of acknowledged writes a fault [may lose](loads.md#lost-writes), if the load is a
-    database or a broker.
+    """How many seconds of acknowledged writes a fault [may lose](loads.md#lost-writes). It applies to a
+    database or a broker as the load, to `acknowledged`, and to the workload `set`.
     Default: no write may be lost
     """
     outage: OutageTerms = OutageTerms()
@@ -337,6 +337,11 @@ class OwnTests(HandWritten):
         """Whether the system can be tested without a client."""
         return bool(self.named_loads or self.antithesis)
 
+    @property
+    def measures_losses(self) -> bool:
+        """Whether anything finds lost writes together with the times at which they were acknowledged."""
+        return bool(self.acknowledged) or any(load.store for load in self.named_loads.values())
+
     @model_validator(mode="after")
     def _sound_tests(self) -> OwnTests:
         problems, rules = [], dict[str, str]()
@@ -369,6 +374,6 @@ class OwnTests(HandWritten):
         for name, load in self.loads.items():
             if not load.url:
                 yield Mistake(f"loads.{name}", given="a command", allowed="a URL; a command goes under load")
-        if self.longest_loss is not None and not any(load.store for load in self.named_loads.values()):
-            allowed = "with the URL of a database or a broker as a load"
-            yield Mistake("longest_loss", given="without a load whose writes are read back", allowed=allowed)
+        if self.longest_loss is not None and not self.measures_losses:
+            allowed = "with the URL of a database or a broker as a load, `acknowledged`, or the workload set"
+            yield Mistake("longest_loss", given="without anything that measures a loss", allowed=allowed)

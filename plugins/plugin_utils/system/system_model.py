@@ -224,6 +224,11 @@ class System(OwnTests):
         return self._shell_warnings
 
     @property
+    def measures_losses(self) -> bool:
+        """Whether its load, a check or a workload finds lost writes together with their times."""
+        return super().measures_losses or "set" in self.workloads
+
+    @property
     def command_actions(self) -> dict[str, Action]:
         """The actions that run on a node, unlike playbooks."""
         return {name: action for name, action in self.actions.items() if isinstance(action, Action)}

@@ -96,7 +96,7 @@ def test_a_backlog_shrinks_at_any_depth_of_its_json(wrap):
     ],
 )
 def test_an_error_keeps_what_the_command_has_printed(ended, text):
-    assert of_command(ended, None) == ("unable", text, 0, True)
+    assert of_command(ended, None) == ("unable", text, 0, True, None)
 
 
 def test_a_command_that_did_not_end_by_itself_has_reported_nothing():

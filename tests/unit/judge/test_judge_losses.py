@@ -7,14 +7,14 @@ from __future__ import annotations
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.stores.reading_back import as_ranges
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.evidence import RunEvidence
-from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.losses import (
-    acknowledged_before,
-    find_losses,
-    unexplained,
-)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.losses import as_losses, unexplained
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import answer_shapes, lost_writes
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_back import Loss, ReadBack
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_back import (
+    Loss,
+    ReadBack,
+    Write,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
 from ansible_collections.foundation.testbed.tests.support.applications import application, plan_for
 from hypothesis import given
@@ -54,19 +54,27 @@ def judged(rule, plan, **records):
     return list(rule.judge(RunEvidence(plan, RunRecords(plan, **records))))
 
 
-@given(st.lists(st.tuples(st.sampled_from(["ok", "info"]), st.booleans(), st.integers(0, 120)), max_size=30))
-def test_exactly_the_writes_that_were_acknowledged_before_the_read_and_are_missing_are_lost(rows):
+@pytest.fixture
+def store_plan(project):
+    return plan_for(application(load="redis://queue"))
+
+
+@given(
+    rows=st.lists(st.tuples(st.sampled_from(["ok", "info"]), st.booleans(), st.integers(0, 120)), max_size=30)
+)
+def test_exactly_the_writes_that_were_acknowledged_before_the_read_and_are_missing_are_lost(store_plan, rows):
     writes = [write(number, at_s, outcome) for number, (outcome, _is_there, at_s) in enumerate(rows)]
     read = read_of(one for one, (_outcome, is_there, _at_s) in zip(writes, rows, strict=True) if is_there)
-    losses = find_losses(read, acknowledged_before(read, writes), "")
+    plan = store_plan
+    (judgement,) = judged(lost_writes, plan, operations=writes, reads=[read])
+    losses = judgement.losses
     lost_s = [at_s for outcome, is_there, at_s in rows if outcome == "ok" and not is_there and at_s < 100]
     assert sum(loss.count for loss in losses) == len(lost_s)
     assert all(sum(loss.from_s <= at_s <= loss.to_s for loss in losses) == 1 for at_s in lost_s)
 
 
 def test_writes_before_a_pause_and_after_it_are_two_short_losses():
-    writes = [write(number, at_s) for number, at_s in enumerate([1.0, 1.5, 40.0])]
-    losses = find_losses(read_of([]), acknowledged_before(read_of([]), writes), "")
+    losses = as_losses(Write(at_s, "x") for at_s in (40.0, 1.0, 1.5))
     assert [(loss.count, loss.length_s) for loss in losses] == [(2, 0.5), (1, 0.0)]
 
 

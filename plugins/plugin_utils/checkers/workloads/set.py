@@ -7,6 +7,9 @@ read contains the one before it, and no operation ended before another began tha
 Only the other sets are examined element by element.
 
 Under the promise `eventual`, only the last reads of all nodes must be complete.
+
+With `allows_losses`, a check reports everything but the lost elements. The judge uses that result if
+`longest_loss` covers them.
 """
 
 from __future__ import annotations
@@ -19,6 +22,7 @@ from operator import attrgetter, itemgetter
 from typing import Any
 
 from ...records.history import Operation
+from ...records.read_back import Write
 from ...records.results import JudgedCheck
 from ..anomaly import ended_at, ended_ns, who
 from ..convergence import NOT_READ, Round, last_rounds
@@ -42,20 +46,39 @@ class History:
         largest: list[Any] = max((read.value for read in self.reads), key=len, default=[])
         return {element for element, add in self.adds.items() if add.outcome == "ok"}.difference(largest)
 
+    def without_lost(self, findings: Sequence[Finding]) -> History:
+        """Return the history as if the elements that some findings call lost had never been added."""
+        lost = {finding.lost_write.value for finding in findings if finding.lost_write}
+        adds = {element: add for element, add in self.adds.items() if element not in lost}
+        reads = []
+        for read in self.reads:
+            reads.append(replace(read, value=[element for element in read.value if element not in lost]))
+        return History(adds, self.failed, reads)
 
-def check_set(operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bool = False) -> JudgedCheck:
+
+def check_set(
+    operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bool = False, allows_losses: bool = False
+) -> JudgedCheck:
     """Check a history of the workload `set`; with `gaps`, elements without an addition are ignored. Pure."""
     sets = sets_of(operations, gaps)
     slack_ns = 2 * clock_error_ns  # two clocks may be off in opposite directions
     findings, doubts, delay_ns = [], {}, 0  # type: list[Finding], dict[str, str], int
     for key, one in sets.items():
-        if not is_linearizable(one, slack_ns):
-            missing = list(_missing(key, one, slack_ns))
+        own: list[Finding] = []
+        rest = one
+        has_order = is_linearizable(one, slack_ns)
+        if not has_order:
+            missing = list(_missing(key, one, slack_ns, allows_losses=allows_losses))
             own = [*_impossible(key, one, slack_ns), *(finding for finding, _ in missing)]
-            findings += own or [_fork(key, one)]
             delay_ns = max([delay_ns, *(delay for _, delay in missing)])
-        elif one.unread:
-            doubts[key] = f"no read began after {_least(one.unread)} had been added"
+            if allows_losses:
+                rest = one.without_lost(own)
+                own = [finding for finding in own if not finding.lost_write]
+                has_order = is_linearizable(rest, slack_ns)
+        if own or not has_order:
+            findings += own or [_fork(key, rest)]
+        elif rest.unread:
+            doubts[key] = f"no read began after {_least(rest.unread)} had been added"
     return result_of(
         NAME, len(sets), len(operations), findings, doubts, "" if sets else "there was no operation to check",
         _drawn, elements=sum(len(one.adds) for one in sets.values()), stable_after_s=delay_ns / 1e9,
@@ -64,7 +87,7 @@ def check_set(operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bo
 
 
 def check_eventual_set(
-    operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bool = False
+    operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bool = False, allows_losses: bool = False
 ) -> JudgedCheck:
     """Check that the nodes end with the same elements, and with all acknowledged ones. Pure."""
     sets, slack_ns = sets_of(operations, gaps), 2 * clock_error_ns
@@ -73,15 +96,20 @@ def check_eventual_set(
     for key, one in sets.items():
         own = list(_impossible(key, one, slack_ns))
         last = rounds.get(key)
-        absent = _absent(one, last) if last else []
+        rest = one
         if last:
-            own += (_lost(add, last) for add in absent if _ended_before(add, last.start_ns - slack_ns))
+            due_ns = last.start_ns - slack_ns
+            lost = [_lost(add, last) for add in _absent(one, last) if _ended_before(add, due_ns)]
+            if allows_losses:
+                rest = one.without_lost(lost)
+            else:
+                own += lost
             own += last.divergence()
-        if absent or not last:
+        if not last or _absent(rest, last):
             doubts[key] = NOT_READ
-        if not own and not is_linearizable(one, slack_ns):
-            missing = [finding for finding, _ in _missing(key, one, slack_ns, lost_is_stale=True)]
-            allowed += missing or [_fork(key, one)]
+        if not own and not is_linearizable(rest, slack_ns):
+            missing = [finding for finding, _ in _missing(key, rest, slack_ns, lost_is_stale=True)]
+            allowed += missing or [_fork(key, rest)]
         findings += own
     check = result_of(
         NAME, len(sets), len(operations), findings, doubts, "" if sets else "there was no operation to check",
@@ -100,7 +128,8 @@ def _lost(add: Operation, last: Round) -> Finding:
     sentence = (
         f"element {add.value} was added by {ended_at(add)}, but no node had it at {ended_at(last.last)}"
     )
-    return Finding(add.key, sentence, [add, *last.reads], kind="lost")
+    write = Write(ended_ns(add) / 1e9, add.value)
+    return Finding(add.key, sentence, [add, *last.reads], kind="lost", lost_write=write)
 
 
 def _acknowledged(sets: dict[str, History]) -> int:
@@ -188,11 +217,12 @@ def _impossible(key: str, one: History, slack_ns: int) -> Iterator[Finding]:
 
 
 def _missing(
-    key: str, one: History, slack_ns: int, lost_is_stale: bool = False
+    key: str, one: History, slack_ns: int, lost_is_stale: bool = False, allows_losses: bool = False
 ) -> Iterator[tuple[Finding, int]]:
     """Find elements that reads did not return though they had been added, or returned by another read.
 
-    With each, yield for how long reads missed it; 0 if it never came back.
+    With each, yield for how long reads missed it; 0 if it never came back. With `allows_losses`, a lost
+    element is also stale if a read missed it while it was still there.
     """
     answers = [each for each in (*one.adds.values(), *one.reads) if each.outcome == "ok"]
     answers.sort(key=ended_ns, reverse=True)
@@ -213,15 +243,35 @@ def _missing(
     stale: set[int] = set()
     for element, reads in missed.items():
         lost = not lost_is_stale and returned_ns.get(element, NEVER) < reads[-1].invoke_ns
-        sentence, proof = _proof(one, element, evidence[element], reads[0])
+        stale_reads = reads
         if lost:
-            unacknowledged = int(one.adds[element].outcome != "ok")
-            yield Finding(key, sentence, proof, kind="lost", unacknowledged=unacknowledged), 0
-        else:
-            uncounted = set(map(id, reads)) - stale
+            yield _vanished(key, one, element, evidence[element], reads[0]), 0
+            stale_reads = _before_last_return(one, element, reads, slack_ns) if allows_losses else []
+        if stale_reads:
+            sentence, proof = _proof(one, element, evidence[element], stale_reads[0])
+            uncounted = set(map(id, stale_reads)) - stale
             stale |= uncounted
-            delay_ns = reads[-1].invoke_ns - ended_ns(evidence[element])
+            delay_ns = stale_reads[-1].invoke_ns - ended_ns(evidence[element])
             yield Finding(key, sentence, proof, kind="stale", count=len(uncounted)), delay_ns
+
+
+def _vanished(key: str, one: History, element: Any, evidence: Operation, read: Operation) -> Finding:
+    """Return that an element is lost. An addition without an answer counts from the read that returned it."""
+    add = one.adds[element]
+    is_acknowledged = add.outcome == "ok"
+    write = Write(ended_ns(add if is_acknowledged else evidence) / 1e9, element)
+    sentence, proof = _proof(one, element, evidence, read)
+    return Finding(
+        key, sentence, proof, kind="lost", unacknowledged=int(not is_acknowledged), lost_write=write
+    )
+
+
+def _before_last_return(
+    one: History, element: Any, reads: Sequence[Operation], slack_ns: int
+) -> list[Operation]:
+    """Return those of some reads that ended before another began that still returned an element."""
+    last_ns = max((read.invoke_ns for read in one.reads if element in read.value), default=NEVER)
+    return [read for read in reads if _ended_before(read, last_ns - slack_ns)]
 
 
 def _latest(one: History, read: Operation) -> Operation:

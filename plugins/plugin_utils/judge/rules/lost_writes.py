@@ -4,17 +4,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator
 
-from ....module_utils.words import counted, duration, listed
+from ....module_utils.load.schedule import NS
+from ....module_utils.words import counted
+from ...records.history import Operation
 from ...records.judgement import LOST_WRITES, Doubt, Judgement, note, undecided
 from ...records.plan_load import PlannedLoad
-from ...records.read_back import Loss, ReadBack
+from ...records.read_back import ReadBack, Write, is_among
 from ..evidence import RunEvidence
-from ..losses import acknowledged_before, find_losses, unexplained
+from ..losses import judge_losses
 
 NO_DATA = "No data was checked. For that, use a database or a broker as a load, or add `acknowledged`."
-MAX_NAMED = 3
 
 
 def judge(evidence: RunEvidence) -> Iterator[Judgement]:
@@ -32,50 +33,40 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
         elif read.error:
             yield undecided(f"{writes} were not read back: {read.error.removesuffix('.')}.")
         else:
-            yield from _of_read(evidence, read, group[0])
+            yield _of_read(evidence, read, group[0])
         if read and read.left_behind:
             yield note(f"{read.place} was not removed: {read.left_behind}", Doubt.NOT_CHECKED)
 
 
-def _of_read(evidence: RunEvidence, read: ReadBack, part: PlannedLoad) -> Iterator[Judgement]:
-    plan = evidence.plan
+def acknowledged_before(read: ReadBack, operations: Iterable[Operation]) -> list[Write]:
+    """Return the writes that a read must have, in their order."""
+    writes = []
+    for write in operations:
+        if write.generator in read.generators and write.outcome == "ok" and write.complete_ns is not None:
+            writes.append(Write(write.complete_ns / NS, write.value))
+    return sorted(write for write in writes if write.at_s < read.at_s)
+
+
+def _of_read(evidence: RunEvidence, read: ReadBack, part: PlannedLoad) -> Judgement:
     acknowledged = acknowledged_before(read, evidence.records.operations)
-    losses = find_losses(read, acknowledged, part.name)
+    lost = [write for write in acknowledged if not is_among(write.value, read.found)]
     of_load = f" of {part.name}" if part.name else ""
-    total = f"{counted(len(acknowledged), 'acknowledged write')}{of_load}"
-    if not losses:
-        yield note(f"No write was lost: all {total} were read back.")
-        return
-    applied = (fault for fault in evidence.faults if fault.applied_s is not None)
-    fault_starts_s = [fault.window(plan.fault(fault.id))[0] for fault in applied]
-    longest_s = plan.checks.longest_loss_s
-    count = sum(loss.count for loss in losses)
-    summary = f"{count} of {total} {'was' if count == 1 else 'were'} lost, {_when(losses)}."
-    failing = unexplained(losses, longest_s, fault_starts_s)
-    if not failing:
-        yield note(f"{summary} longest_loss allows {duration(longest_s)}.")
-        return
-    promise = "If a fault may lose some, set longest_loss."
-    if longest_s:
-        promise = f"longest_loss allows only {duration(longest_s)}, at most twice for each fault."
-    yield Judgement(
+    writes = f"{counted(len(acknowledged), 'acknowledged write')}{of_load}"
+    if not lost:
+        return note(f"No write was lost: all {writes} were read back.")
+    total = f"{len(lost)} of {writes} {'was' if len(lost) == 1 else 'were'} lost"
+    judged = judge_losses(lost, evidence, load=part.name)
+    if not judged.failing:
+        return judged.as_note(total)
+    promise = judged.limit if judged.longest_s else "If a fault may lose some, set longest_loss."
+    return Judgement(
         verdict="fail",
-        summary=summary,
-        evidence=f"The first is {failing[0].first_value}. {promise}",
+        summary=f"{total}, {judged.when}.",
+        evidence=f"The first is {judged.failing[0].first_value}. {promise}",
         title=f"no acknowledged write{of_load} is lost",
-        subject=plan.scenario.system,
-        at_s=failing[0].from_s,
-        count=count,
+        subject=evidence.plan.scenario.system,
+        at_s=judged.failing[0].from_s,
+        count=len(lost),
         kinds=[LOST_WRITES],
+        losses=judged.losses,
     )
-
-
-def _when(losses: Sequence[Loss]) -> str:
-    """Say when the writes were acknowledged, and how many seconds they span."""
-    periods = []
-    for loss in losses[:MAX_NAMED]:
-        if loss.count == 1:
-            periods.append(f"at {loss.from_s:.1f} s")
-        else:
-            periods.append(f"within {loss.length_s:.1f} s from {loss.from_s:.1f} s on")
-    return listed([*periods, "later"] if len(losses) > MAX_NAMED else periods)

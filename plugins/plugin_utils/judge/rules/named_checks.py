@@ -8,7 +8,6 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from ....module_utils.checks.receipts import is_receipt
 from ....module_utils.checks.sighting import ALWAYS, EVENTUALLY, FOUND, NOTHING, SOMETIMES, UNABLE, UNDECIDED
 from ....module_utils.words import counted, duration, listed
 from ...records.history import Operation
@@ -27,6 +26,8 @@ from ...records.results import NamedCheck
 from ...records.sightings import AFTER, BEFORE, DURING, Seen
 from ..evidence import RunEvidence
 from ..excuses import apply_excuses
+from ..losses import judge_losses
+from ..missing_ids import acknowledged_ids, apart_from_losses, lost_ids
 
 ONLY_CRASHES = "Only crashes and recovery were judged: system.yml has no check under always or eventually."
 # A system is still catching up if a check found less within this last share of its time.
@@ -53,11 +54,39 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
     for seen in sorted(sightings, key=lambda seen: seen.t_s):
         if seen.phase != BEFORE or (seen.name, seen.rule) not in planned:
             by_check.setdefault((seen.name, seen.rule), []).append(seen)
-    judgements = [_judge_check(*key, planned.get(key), own, evidence) for key, own in by_check.items()]
+    judgements: list[Judgement] = []
+    for key, own in by_check.items():
+        check = planned.get(key)
+        if check and check.lists_ids:
+            judgements += _judge_ids(check, own, evidence)
+        else:
+            judgements.append(_judge_check(*key, check, own, evidence))
     yield from judgements
-    yield from _error_notes([judgement.part for judgement in judgements])
+    checks = [judgement.part for judgement in judgements if judgement.part]
+    yield from _error_notes(checks)
     if evidence.is_whole:
-        yield from check_notes(plan, [judgement.part for judgement in judgements], sightings)
+        yield from check_notes(plan, checks, sightings)
+
+
+def _judge_ids(planned: PlannedCheck, own: list[Seen], evidence: RunEvidence) -> list[Judgement]:
+    """Judge a check that lists ids. If its losses are allowed, return a note and judge all the rest."""
+    judgement = _judge_check(planned.name, planned.rule, planned, own, evidence)
+    if judgement.verdict != "fail":  # ids that may still arrive are not lost
+        return [judgement]
+    last = {seen.node: seen for seen in own if seen.phase == AFTER}
+    acknowledged = acknowledged_ids(evidence.records.operations)
+    lost = lost_ids(acknowledged, last.values())
+    if not lost:
+        return [judgement]
+    # A check that lists none of the ids may look in the wrong place, and would then pass every run.
+    judged = judge_losses(lost, evidence, check=planned.name, may_allow=len(lost) < len(acknowledged))
+    if judged.failing:
+        return [judged.added_to(judgement)]
+    rest = [apart_from_losses(seen, lost) if seen is last.get(seen.node) else seen for seen in own]
+    total = (
+        f'The check "{planned.name}" missed {len(lost)} of {counted(len(acknowledged), "acknowledged id")}'
+    )
+    return [judged.as_note(total), _judge_check(planned.name, planned.rule, planned, rest, evidence)]
 
 
 def _judge_check(
@@ -114,11 +143,7 @@ def _judge_check(
 
 def _with_acknowledgement_times(found: Seen, operations: Sequence[Operation]) -> Seen:
     """Add to each line that starts with an id when this run has acknowledged that id."""
-    times_s = {
-        operation.value["id"]: operation.complete_ns / 1e9
-        for operation in operations
-        if is_receipt(operation.value) and operation.value["status"] == 0 and operation.complete_ns
-    }
+    times_s = {write.value: write.at_s for write in acknowledged_ids(operations)}
     lines = []
     for line in found.output.splitlines():
         at_s = times_s.get(line.partition(" ")[0])
