@@ -23,8 +23,8 @@ from ..inputs.validation import InputError
 from ..packing.agent_archive import agent_archive, core_checksum, role_checksums
 from ..plan.client_options import used_settings
 from ..plan.importing import Importing, compiled, is_saved_plan
-from ..plan.own_tests import system_caveats
 from ..plan.playbook_scenario import find_runnable
+from ..plan.promises import system_caveats
 from ..plan.requests import used_requests
 from ..records import run_folder
 from ..records.run_records import write_json, write_text

@@ -17,7 +17,7 @@ from ...module_utils.lab.lock import locked
 from ..engine.hosts import Hosts
 from ..engine.looking import Cartographer
 from ..engine.trying_load import loads_of
-from ..plan.own_tests import tests_of
+from ..plan.promises import promises_of
 from ..plan.site import peer_groups
 from ..twin.restoring import UNFINISHED, Restorer
 from .loaded_cluster import loaded_cluster
@@ -38,7 +38,9 @@ def restorer_of(variables: Mapping[str, Any], cluster: ClusterView, hosts: Hosts
         limits={name: _limits(variables["hostvars"][name]) for name in names if has_containers},
         floating_addresses=list(dict.fromkeys(cluster.floating_addresses)),
         loads=list(loads_of(cluster)),
-        longest_outage_s=max(tests_of(system, cluster).longest_outage or 0.0 for system in cluster.workloads),
+        longest_outage_s=max(
+            promises_of(system, cluster).longest_outage or 0.0 for system in cluster.workloads
+        ),
         cartographer=Cartographer.of_cluster(cluster, hosts),
         groups=[group for system in cluster.workloads for group in peer_groups(system, cluster)],
         accepted={

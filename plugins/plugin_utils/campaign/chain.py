@@ -102,6 +102,8 @@ def _ends_chain(plan: Plan, outcome: Outcome, results: Results, records: RunReco
         or any(judgement.doubt in HANGS for judgement in results.judgements)
         or any(check.anomalies or check.detail.undecided for check in results.checks)
         or any(check.verdict != "pass" for check in results.named_checks)
+        # A store gets a new place in each episode, but checks would miss the same writes again.
+        or any(loss.check for loss in results.losses)
         or results.down
         or any(outage.until_end for outage in results.outages)
         or _has_lost_track_of_holders(plan, results)

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Generic, TypeVar
 
 from ...module_utils.mistake import Mistake
-from ..plan.own_tests import tests_of
+from ..plan.promises import promises_of
 from ..strategy.campaign import Campaign
 from ..strategy.coverage import not_drawn
 from ..strategy.drawable import leave_out
@@ -137,9 +137,11 @@ class Runner(ABC, Generic[OwnCampaign]):
         summary.resets_system = space.profile.resets_system
         summary.runs_commands = space.subject.parsed.workload.runs_commands
         if summary.runs_commands:
-            tests = tests_of(space.system, space.cluster)
-            summary.reads_back = any(load.store for load in tests.named_loads.values())
-            summary.checks_data = bool(summary.reads_back or tests.checks or tests.verify or tests.antithesis)
+            promises = promises_of(space.system, space.cluster)
+            summary.reads_back = promises.measures_losses
+            summary.checks_data = bool(
+                summary.reads_back or promises.checks or promises.verify or promises.antithesis
+            )
 
     def _save(self) -> None:
         campaign = self._campaign

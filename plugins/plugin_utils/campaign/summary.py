@@ -246,7 +246,7 @@ class Summary(BaseModel):
     """The `timing` in a sentence."""
     runs_commands: bool = False
     reads_back: bool = False
-    """Whether a load writes to a store, and so shows lost writes."""
+    """Whether the load or a check shows lost writes."""
     checks_data: bool = True
     """Whether the load is that of `system.yml`, so that there is no history to check."""
     resets_system: bool = True

@@ -16,7 +16,7 @@ from ...module_utils.words import counted, listed
 from ..inputs.printable import printable
 from ..inputs.secrets import text_without_secrets
 from ..system.own_load import OwnLoad
-from ..system.own_tests import load_key
+from ..system.promises import load_key
 from ..system.system_model import System
 from ..system.tiers import layout_of
 from .attach import Attach

@@ -13,7 +13,7 @@ from ...module_utils.checks.command_load import PERIOD_S
 from ...module_utils.cluster_view import ClusterView
 from ..inputs.printable import printable
 from ..plan.own_load import what_is_sent
-from ..plan.own_tests import load_hosts, tests_of
+from ..plan.promises import load_hosts, promises_of
 from .answers import problem_of
 from .hosts import Hosts
 
@@ -51,7 +51,7 @@ def loads_of(cluster: ClusterView) -> Iterator[LoadTry]:
 
 
 def _loads_of_system(system: str, cluster: ClusterView) -> Iterator[LoadTry]:
-    for name, load in tests_of(system, cluster).named_loads.items():
+    for name, load in promises_of(system, cluster).named_loads.items():
         if load.endless:
             continue
         try:

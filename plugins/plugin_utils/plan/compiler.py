@@ -27,12 +27,12 @@ from .faults import compile_faults
 from .holders import named_holders, with_all_holders
 from .load import compile_load, default_criteria, load_problems
 from .own_load import own_load_problems
-from .own_tests import (
+from .promises import (
     naming_problems,
     outage_of,
     planned_checks,
     promised_restarts,
-    tests_of,
+    promises_of,
 )
 from .site import planned_site, site_problems
 from .tolerance import damaged_systems, expected_steps, replica_groups
@@ -42,9 +42,9 @@ from .value_size import value_size_problems
 def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> dict[str, Any]:
     """Return the plan (docs/reference/records.md); raises InputError with a line for each problem."""
     if not scenario.locustfile:
-        tests_of(scenario.system, cluster).require_load()
+        promises_of(scenario.system, cluster).require_load()
     if misnamed := [*naming_problems(scenario.system, cluster), *site_problems(scenario.system, cluster)]:
-        raise tests_of(scenario.system, cluster).source.refused(misnamed)
+        raise promises_of(scenario.system, cluster).source.refused(misnamed)
     scenario = _with_default_clients(scenario, cluster)
     cluster = with_all_holders(scenario.conditions, cluster)
     holders = {address: cluster.holders[address] for address in named_holders(scenario.conditions, cluster)}
@@ -54,7 +54,7 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
     faults, wrong = compile_faults(scenario, cluster)
     problems = [*_misfits(scenario, cluster), *wrong]
     if problems:
-        tests = tests_of(scenario.system, cluster)
+        tests = promises_of(scenario.system, cluster)
         raise scenario.source(scenario_id).refused(map(tests.with_advice_on_units, problems))
     logs = _judged_logs(scenario.system, cluster)
     load = compile_load(scenario, cluster, cluster.endpoints(scenario.system))
@@ -218,7 +218,7 @@ def _misfits(scenario: Scenario, cluster: ClusterView) -> Iterator[Mistake]:
 
 
 def _command_misfits(scenario: Scenario, cluster: ClusterView) -> Iterator[Mistake]:
-    if not tests_of(scenario.system, cluster).has_load:
+    if not promises_of(scenario.system, cluster).has_load:
         advice = f"the system.yml of {scenario.system} has no `load`"
         if "workload" in scenario.model_fields_set:
             yield Mistake("workload.engine", given="'command'", advice=advice)

@@ -17,8 +17,8 @@ from ..inputs.seeds import sub_seed
 from ..inputs.validation import as_duration
 from ..scenario.scenario import Scenario
 from ..system.own_load import MAX_URL_RATE, MAX_URL_TIMEOUT_S, OwnLoad
-from ..system.own_tests import load_key
-from .own_tests import load_hosts, outage_of, tests_of
+from ..system.promises import load_key
+from .promises import load_hosts, outage_of, promises_of
 
 PARALLEL_DRIVERS = 3
 KEPT_TIMEOUT_S = 30.0
@@ -33,7 +33,7 @@ MAX_POOL = 50
 def own_load_problems(scenario: Scenario, cluster: ClusterView) -> Iterator[Mistake]:
     """Yield the keys of a scenario's `workload` that do not fit the load of `system.yml`."""
     workload = scenario.workload
-    if not any(load.url for load in tests_of(scenario.system, cluster).named_loads.values()):
+    if not any(load.url for load in promises_of(scenario.system, cluster).named_loads.values()):
         if workload.rate is not None:
             yield Mistake(
                 "workload.rate", "given, but the load of system.yml is a command", allowed="with a URL"
@@ -68,7 +68,7 @@ def what_is_sent(system: str, name: str, load: OwnLoad) -> dict[str, Any]:
 
 def own_load(scenario: Scenario, cluster: ClusterView) -> list[dict[str, Any]]:
     """Return the generators of a system's own loads."""
-    tests = tests_of(scenario.system, cluster)
+    tests = promises_of(scenario.system, cluster)
     if not any(load.url for load in tests.named_loads.values()):
         return _command_load(tests.load, load_hosts(scenario.system, cluster), scenario)
     generators: list[dict[str, Any]] = []

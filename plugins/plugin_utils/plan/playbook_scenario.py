@@ -17,7 +17,7 @@ from ..inputs.text import read_text
 from ..inputs.validation import InputError
 from ..scenario.scenario import find_scenario
 from ..system.actions import PlaybookAction
-from .own_tests import tests_of
+from .promises import promises_of
 
 BEFORE_S = 3
 TAIL_S = 10
@@ -77,7 +77,7 @@ def scenario_of(named: NamedPlaybook) -> dict[str, Any]:
     system, action, cluster = named
     declared = cluster.actions[system][action]
     limit_s = math.ceil(declared["timeout"])
-    tests = tests_of(system, cluster)
+    tests = promises_of(system, cluster)
     criteria: dict[str, Any] = {"error_rate": 0}
     tail_s = TAIL_S
     if tests.longest_outage is not None:

@@ -32,8 +32,8 @@ from .attached_limits import plan_problems
 from .client_options import wrong_client_options
 from .compiler import plan_text
 from .own_load import what_is_sent
-from .own_tests import load_hosts, naming_problems, planned_checks, tests_of
 from .playbooks import undeclared_playbooks
+from .promises import load_hosts, naming_problems, planned_checks, promises_of
 from .value_size import value_size_problems
 
 _HERE = "as in the inventory"
@@ -177,7 +177,7 @@ def _within(plan: Plan, cluster: ClusterView) -> Iterator[Mistake]:
             yield from _state(f"faults[{i}].{key}", getattr(fault, key), cluster)
     yield from undeclared_playbooks(plan, cluster)
     if misnamed := list(naming_problems(system, cluster)):
-        raise tests_of(system, cluster).source.refused(misnamed)
+        raise promises_of(system, cluster).source.refused(misnamed)
     checks = PlannedChecks.model_validate(planned_checks(system, cluster) or {})
     has_judges = checks.named or checks.assertions or checks.verify.paths or checks.longest_loss_s
     if plan.checks != checks and (plan.checks != PlannedChecks() or has_judges):
@@ -262,7 +262,7 @@ def _addresses(data: Any, cluster: ClusterView, path: tuple[Any, ...] = ()) -> I
 
 def _is_own_load(part: PlannedLoad, cluster: ClusterView) -> bool:
     """Return whether a generator sends a load of `system.yml`, from one of the hosts that it names."""
-    tests = tests_of(part.system, cluster)
+    tests = promises_of(part.system, cluster)
     load = tests.named_loads.get(part.name)
     if not (load or tests.antithesis):
         return False

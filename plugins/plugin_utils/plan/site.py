@@ -15,7 +15,7 @@ from ...module_utils.services import PeerGroup
 from ...module_utils.values import not_among
 from ..scenario.conditions import Condition
 from .holders import named_roles
-from .own_tests import is_application, tests_of
+from .promises import is_application, promises_of
 
 
 def peer_groups(system: str, cluster: ClusterView) -> list[PeerGroup]:
@@ -25,7 +25,7 @@ def peer_groups(system: str, cluster: ClusterView) -> list[PeerGroup]:
 
 def site_problems(system: str, cluster: ClusterView) -> Iterator[Mistake]:
     """Yield each key of `accepted_differences` that names no unit of the site."""
-    for name in tests_of(system, cluster).accepted_differences:
+    for name in promises_of(system, cluster).accepted_differences:
         names = [group.name for group in peer_groups(system, cluster)]
         if re.sub(r":[1-9]\d{0,4}(/udp)?$", "", name) not in names:
             yield not_among("accepted_differences", name, names, advice="a port may follow, such as :8008")
@@ -41,6 +41,6 @@ def planned_site(system: str, conditions: Sequence[Condition], cluster: ClusterV
             name: {"group": meanings[name][0].name, "role": meanings[name][1], "node": cluster.roles[name]}
             for name in names
         },
-        "accepted": tests_of(system, cluster).accepted_differences,
+        "accepted": promises_of(system, cluster).accepted_differences,
     }
     return {key: value for key, value in site.items() if value}

@@ -9,7 +9,7 @@ from pathlib import PurePosixPath
 
 from ...module_utils.cluster_view import ClusterView
 from .faults import Entry, has_outage
-from .own_tests import is_application
+from .promises import is_application
 
 
 def expected_steps(faults: Sequence[Entry], cluster: ClusterView) -> dict[str, str]:

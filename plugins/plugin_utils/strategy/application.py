@@ -11,7 +11,7 @@ from functools import cached_property
 from ...module_utils.cluster_view import ClusterView
 from ...module_utils.mistake import Mistake, mistakes_in
 from ...module_utils.services import ACTIVE, STANDBY, PeerGroup
-from ..plan.own_tests import load_hosts, tests_of
+from ..plan.promises import load_hosts, promises_of
 from ..plan.site import peer_groups
 from ..records.site_map import SiteMap
 from ..site_map.roles import Kind, Roles, roles_of
@@ -42,7 +42,7 @@ class Services:
         """Return the services of a subject's system; raises InputError."""
         scenario, system = subject.parsed, subject.parsed.system
         layout = cluster.layout(system)
-        named = [*tests_of(system, cluster).no_faults_on, *scenario.search.no_faults_on]
+        named = [*promises_of(system, cluster).no_faults_on, *scenario.search.no_faults_on]
         try:
             spared = layout.nodes_named("search.no_faults_on", named)
         except ValueError as error:

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 
 from ...module_utils.cluster_view import ClusterView
-from ..plan.own_tests import exempt_units, tests_of
+from ..plan.promises import exempt_units, promises_of
 from .choices import Choice
 from .fault_plan import DrawnFault, FaultPlan
 from .pace import OUTLASTING_MS
@@ -36,7 +36,7 @@ class OutagePromise:
         if subject.longest_outage_s is None:
             return None
         system = subject.parsed.system
-        also = tests_of(system, cluster).outage.also
+        also = promises_of(system, cluster).outage.also
         return cls(round(1000 * subject.longest_outage_s), exempt_units(system, cluster), also)
 
     @property

@@ -10,7 +10,7 @@ from enum import Enum, auto
 from ...module_utils.cluster_view import ClusterView
 from ...module_utils.mistake import Mistake
 from ..inputs.validation import InputError
-from ..plan.own_tests import is_application
+from ..plan.promises import is_application
 
 
 class StageName(Enum):

@@ -20,13 +20,13 @@ from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Source, no_effect, parse_model
 from ..plan.compiler import compile_plan
 from ..plan.importing import is_saved_plan
-from ..plan.own_tests import system_caveats, tests_of
+from ..plan.promises import promises_of, system_caveats
 from ..plan.warnings import scenario_warnings
 from ..records.plan_criteria import LONGEST_OUTAGE
 from ..scenario.promises import is_built_in, threshold
 from ..scenario.scenario import Scenario, find_scenario
 from ..scenario.search import Search
-from ..system.own_tests import OwnTests
+from ..system.promises import LoadAndPromises
 from .pace import OUTLASTING_MS, PATIENCE_S
 
 RATE = 150
@@ -118,7 +118,7 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None, url_rate: i
     A URL gets `url_rate` requests a second instead of the default, unless the user has set the load's rate.
     """
     name, data, source, workloads = _written(given, cluster)
-    tests = tests_of(short_name(str(data.get("system"))), cluster)
+    tests = promises_of(short_name(str(data.get("system"))), cluster)
     if "workload" not in data:
         tests.require_load()
     if "workload" not in data and tests.has_load:
@@ -188,7 +188,7 @@ def _notes_on_changes(replaced: list[str], left_out: list[str], has_expect: bool
     return notes
 
 
-def _longest_outage_s(scenario: Scenario, tests: OwnTests) -> float | None:
+def _longest_outage_s(scenario: Scenario, tests: LoadAndPromises) -> float | None:
     given = scenario.success_criteria.get(LONGEST_OUTAGE)
     if given is not None and is_built_in(LONGEST_OUTAGE, given):
         return threshold(LONGEST_OUTAGE, given)
@@ -220,8 +220,8 @@ def _written(given: str, cluster: ClusterView) -> tuple[str, Mapping[str, Any], 
         path = find_scenario(given)
     except InputError as error:
         system = short_name(given)
-        tests_of(system, cluster).require_load()
-        if tests_of(system, cluster).has_load:
+        promises_of(system, cluster).require_load()
+        if promises_of(system, cluster).has_load:
             return system, {"name": system, "system": system}, Source(system), []
         if not cluster.workloads.get(system):
             advice = f"or a system of the cluster: {', '.join(cluster.workloads)}"

@@ -30,7 +30,7 @@ from .client_files import files_in, is_in
 from .clients import AnyClient, Client, Operation, Program, parse_client
 from .commands import Command
 from .metrics_path import checked_path
-from .own_tests import OwnTests, load_key
+from .promises import LoadAndPromises, load_key
 from .reset_steps import KILL, AnyRecoveryStep, AnyResetStep
 from .system_options import Option
 from .tier_units import parse_tiers
@@ -77,7 +77,7 @@ class ClientOption(HandWritten):
     """All values that a scenario may give."""
 
 
-class System(OwnTests):
+class System(LoadAndPromises):
     """What the testbed needs to know to deploy and judge a system (`roles/<system>/system.yml`)."""
 
     title: str

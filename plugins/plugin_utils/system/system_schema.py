@@ -10,7 +10,7 @@ from ..inputs.forms import TEXT, TEXTS
 from ..inputs.key_schema import allow_durations, allow_form, editor_schema, key_schema, reference
 from .clients import TYPES
 from .commands import LINE_SCHEMA
-from .own_tests import ACKNOWLEDGED, KEYS_OF_A_CHECK, MOST_CHECKS, ONLY_UNDER
+from .promises import ACKNOWLEDGED, KEYS_OF_A_CHECK, MOST_CHECKS, ONLY_UNDER
 from .system_model import System
 from .systems import DEPRECATED_KEYS
 

@@ -18,7 +18,7 @@ from .actions import Action
 from .client_warnings import client_warnings
 from .clients import Client
 from .image_system import TEMPLATED
-from .own_tests import ACKNOWLEDGED, EXACTLY_ONCE, load_key
+from .promises import ACKNOWLEDGED, EXACTLY_ONCE, load_key
 from .reset_steps import ResetStep
 from .role_files import never_reads
 from .shell_syntax import shell_warning

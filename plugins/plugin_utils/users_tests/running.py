@@ -19,7 +19,7 @@ from ...module_utils.values import quoted
 from ..inputs.validation import InputError, Source
 from ..records.plan import Plan
 from ..records.verifications import Suite
-from ..system.own_tests import is_playbook
+from ..system.promises import is_playbook
 from ..system.system_model import System
 from ..twin.playbooks import Deployment
 from ..users_ansible.outcome import Playbook

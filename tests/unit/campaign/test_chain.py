@@ -21,6 +21,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.earlier
     EARLIER,
     EarlierKeys,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_back import Loss
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome_verdict import outcome_of
 from ansible_collections.foundation.testbed.tests.support import small_run
@@ -47,6 +48,9 @@ SPOILERS = {
     ),
     "an undecided key": lambda _outcome, results, _records: setattr(results.checks[0].detail, "undecided", 1),
     "an incomplete history": lambda _outcome, _results, records: records.history_parts.clear(),
+    "an allowed loss of a set": lambda _outcome, results, _records: results.losses.append(
+        Loss(check="linearizable-set", count=1, from_s=5, to_s=5, is_allowed=True)
+    ),
     "a missing record": lambda _outcome, _results, records: records.problems.append("missing"),
     "an agent's error": lambda _outcome, _results, records: records.ledger.append({"event": "error"}),
 }

@@ -13,7 +13,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.checks.http_req
     message_of,
     with_id,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.system.own_tests import OwnTests
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.promises import LoadAndPromises
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -25,7 +25,7 @@ HANGS = b""
 
 
 def request_for(**load):
-    return OwnTests.model_validate({"load": load}).load.request
+    return LoadAndPromises.model_validate({"load": load}).load.request
 
 
 def use_pool(answers, requests, timeout_s=20.0, side_by_side=False, **keys):

@@ -21,7 +21,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.run_clock impor
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.checking import _prepare_test_commands
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.programs import program_of
-from ansible_collections.foundation.testbed.plugins.plugin_utils.system.own_tests import OwnTests
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.promises import LoadAndPromises
 from ansible_collections.foundation.testbed.tests.support.applications import application, plan_for
 from hypothesis import given
 from hypothesis import strategies as st
@@ -32,7 +32,7 @@ OK = b"HTTP/1.1 200 OK\r\n"
 
 
 def request_for(load):
-    return OwnTests.model_validate({"load": load}).load.request
+    return LoadAndPromises.model_validate({"load": load}).load.request
 
 
 async def serve(answer, received, closes=True):

@@ -33,7 +33,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.verific
     Suite,
     parse_attempts,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.system.own_tests import OwnTests
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.promises import LoadAndPromises
 from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.outcome import (
     PlaybookOutcome,
     TaskResult,
@@ -205,10 +205,10 @@ def test_testinfra_gets_the_options_of_ansible_as_settings():
 
 
 def test_one_path_needs_no_list():
-    assert parse_model(OwnTests, {"verify": "my tests/"}, "system.yml").verify.paths == ["my tests/"]
+    assert parse_model(LoadAndPromises, {"verify": "my tests/"}, "system.yml").verify.paths == ["my tests/"]
 
 
 @pytest.mark.parametrize("verify", [[], True, {"path": "t"}, {"paths": "verify.yml", "arguments": ["-x"]}])
 def test_a_setting_that_could_not_take_effect_is_refused(verify):
     with pytest.raises(InputError, match=r"system\.yml: verify.*allowed"):
-        parse_model(OwnTests, {"verify": verify}, "system.yml")
+        parse_model(LoadAndPromises, {"verify": verify}, "system.yml")

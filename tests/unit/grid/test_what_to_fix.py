@@ -26,6 +26,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagn
     Topic,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.cell_id import CellId, Row
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.changes import change_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.grid_results import (
     CellResult,
@@ -179,7 +180,7 @@ def test_excuses_are_folded_into_one_line_and_each_column_has_a_meaning():
     assert "haproxy died." not in words.terminal_text(grid.summary, "runs/a")
     assert page.index('<details id="excuses">') < page.index("haproxy died.")
     assert set(grid_tables.meanings(grid.summary.grid)) == {
-        cell.column for cell in grid.summary.grid.possible
+        grid_tables.column_title(cell.id.fault) for cell in grid.summary.grid.possible
     }
 
 
@@ -236,8 +237,16 @@ def test_a_baseline_is_a_folder_a_name_or_a_copy_of_its_file_and_nothing_else():
             given_grid(given_name, Path("runs"), system)
 
 
+@pytest.mark.parametrize(("kind", "change"), [("check: all orders are there", ""), ("outage", "worse")])
+def test_lost_writes_are_worse_unless_the_baseline_may_have_failed_on_them_without_a_count(kind, change):
+    keys = {"table": "units", "row": "db", "column": "crashed", "place": 1, "is_needed": True}
+    before = CellResult(**keys, state=CellState.FAILED, kinds=[kind])
+    assert change_of(before.model_copy(update={"lost": 200}), before) == change
+
+
 CELLS = st.builds(
     CellResult,
+    id=st.just(CellId(Row("db"), "crashed")),
     table=st.just("units"),
     place=st.just(1),
     state=st.sampled_from([CellState.PASSED, CellState.FAILED_ONCE, CellState.FAILED]),

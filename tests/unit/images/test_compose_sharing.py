@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
-from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.own_tests import system_caveats
+from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.promises import system_caveats
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.tests.support.compose_files import (
     convert,

@@ -24,7 +24,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcom
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.search_campaign import (
     SearchCampaign,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.system.own_tests import OwnTests
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.promises import LoadAndPromises
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     simulate,
     space_of,
@@ -34,7 +34,7 @@ from ansible_collections.foundation.testbed.tests.support.simulated_campaign imp
 
 ENTRY = {"failure": "Data loss", "fault": "power", "reason": "It syncs once a second.\n"}
 SPACE = space_of(
-    cluster={"own_tests": {"etcd": OwnTests(accepted_failures=[ENTRY])}}, search={"max_faults": 3}
+    cluster={"own_tests": {"etcd": LoadAndPromises(accepted_failures=[ENTRY])}}, search={"max_faults": 3}
 )
 STARVED = Outcome(void="undecided", reason="Starved.", suspected={"lost": "79 of 79 writes were lost."})
 
@@ -115,7 +115,7 @@ def test_the_controls_still_run_when_the_budget_has_ended(tmp_path):
 @pytest.mark.parametrize(("key", "given"), [("fault", "powr"), ("reason", " "), ("failure", "")])
 def test_a_wrong_entry_is_refused(key, given):
     with pytest.raises(InputError, match=rf"accepted_failures\[0\].{key}: "):
-        parse_model(OwnTests, {"accepted_failures": [ENTRY | {key: given}]}, "system.yml")
+        parse_model(LoadAndPromises, {"accepted_failures": [ENTRY | {key: given}]}, "system.yml")
 
 
 @pytest.mark.parametrize(
@@ -150,7 +150,7 @@ def test_such_a_failure_is_listed_if_the_time_runs_out():
 
 @pytest.mark.parametrize("name", ["all-is-paid", "violated: all is paid"])
 def test_a_check_is_accepted_by_any_name_that_a_search_has_printed(name):
-    tests = OwnTests(accepted_failures=[ENTRY | {"failure": name}])
+    tests = LoadAndPromises(accepted_failures=[ENTRY | {"failure": name}])
     campaign = SearchCampaign(space_of(cluster={"own_tests": {"etcd": tests}}), (1, 1))
     simulate(campaign, system_with(**{"check: all is paid": having("crash")}), 45, labs=1)
     assert summary_of(campaign, (1, 1)).accepted[0].seen and not campaign.findings

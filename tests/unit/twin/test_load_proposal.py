@@ -13,7 +13,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.site_ma
     Listener,
     SiteMap,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.system.own_tests import OwnTests
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.promises import LoadAndPromises
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.load_proposal import (
     Candidate,
     Entrance,
@@ -99,8 +99,8 @@ def test_each_proposal_is_a_valid_load_and_is_a_comment_if_it_lacks_a_login(prob
     candidate = Candidate(SEVERAL, Probe(tls=tls, **probe), "shop.example", "/a?b=c")
     text = "\n".join(load_lines([candidate, candidate]))
     assert (yaml.safe_load(text) is None) == candidate.probe.needs_login
-    assert OwnTests.model_validate(yaml.safe_load(text.replace("# load:", "load:"))).load.url
-    assert OwnTests.model_validate({"load": as_load(candidate)}).load.url
+    assert LoadAndPromises.model_validate(yaml.safe_load(text.replace("# load:", "load:"))).load.url
+    assert LoadAndPromises.model_validate({"load": as_load(candidate)}).load.url
 
 
 @pytest.mark.parametrize("page", [{"name": "a\nb: c"}, {"path": '/"}\nunits: []'}, {"path": "/x\n"}])

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ....module_utils.words import counted, listed
-from ...plan.own_tests import tests_of
+from ...plan.promises import promises_of
 from ...records.judgement import NOT_RESTARTED, OUTAGE, TWO_HOLDERS
 from ...records.kind import Kind
 from ...records.outage import FaultCost, Outage, seconds_words
@@ -95,7 +95,7 @@ def _worst_load(cost: FaultCost, space: Space) -> str:
     outages = [outage for outage in (cost.during, cost.after) if outage]
     worst = max(outages, key=lambda outage: outage.length_s, default=None)
     name = worst.load.partition(",")[0] if worst else ""
-    return f" ({name})" if name in tests_of(space.system, space.cluster).loads else ""
+    return f" ({name})" if name in promises_of(space.system, space.cluster).loads else ""
 
 
 def hit_hosts(episode: Episode, space: Space) -> list[str]:
@@ -127,7 +127,7 @@ def cell_detail(episode: Episode, space: Space, repeat_words: str) -> str:
     if outcome.site.cost:
         sentences.append(f"Longest outage: {outcome.site.cost.words}.")
     sentences += [outcome.describe(kind).headline for kind in outcome.failures] or [outcome.reason]
-    if outcome.site.lost and not outcome.failures:
+    if outcome.site.lost and all(loss.is_allowed for loss in outcome.site.losses):
         sentences.append(f"{_loss_words([episode])[0]}, which longest_loss allows.")
     if outcome.site.began_in_outage:
         sentences.append("The site was already down when the fault came.")

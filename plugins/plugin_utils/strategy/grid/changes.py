@@ -8,6 +8,7 @@ from typing import Annotated, Literal
 
 from pydantic import BaseModel, Field
 
+from ...records.kind import Kind
 from .grid_results import MAX_CELLS, UNANSWERED, CellResult, CellState, GridResults
 
 NOISE_FACTOR = 2
@@ -56,4 +57,11 @@ def change_of(now: CellResult, before: CellResult) -> Change:
 def _costs_more(cell: CellResult, other: CellResult) -> bool:
     """Return whether a cell clearly costs more than another, whose outage must have a known end for that."""
     is_longer = not other.is_cut_short and cell.longest_s > NOISE_FACTOR * other.longest_s + NOISE_S
-    return is_longer or cell.lost > NOISE_FACTOR * other.lost + NOISE_WRITES
+    loses_more = _has_counted_losses(other) and cell.lost > NOISE_FACTOR * other.lost + NOISE_WRITES
+    return is_longer or loses_more
+
+
+def _has_counted_losses(cell: CellResult) -> bool:
+    """Return whether `lost` is known. Up to 0.28.4, a check or a history failed a cell without a count."""
+    kinds = map(Kind.read, cell.kinds)
+    return bool(cell.lost) or not any(kind.is_of_check or kind.is_loss for kind in kinds)

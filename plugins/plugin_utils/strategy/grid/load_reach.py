@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 from ....module_utils.services import PeerGroup
 from ....module_utils.words import listed
-from ...plan.own_tests import load_hosts, tests_of
+from ...plan.promises import load_hosts, promises_of
 from ...site_map.reach import tiers_left_out, unreached
 from ..space import Space
 
@@ -33,7 +33,7 @@ def _left_out(space: Space) -> list[str]:
 
 def is_shallow(space: Space) -> bool:
     """Return whether the load stops at the first tier, although the user has not accepted that."""
-    return bool(_left_out(space)) and not tests_of(space.system, space.cluster).accepted_reach
+    return bool(_left_out(space)) and not promises_of(space.system, space.cluster).accepted_reach
 
 
 def reach_sentences(space: Space) -> Iterator[str]:
@@ -42,7 +42,7 @@ def reach_sentences(space: Space) -> Iterator[str]:
     if site_map is None:
         return
     if tiers := _left_out(space):
-        reason = tests_of(space.system, space.cluster).accepted_reach
+        reason = promises_of(space.system, space.cluster).accepted_reach
         advice = "Choose a load that needs them, or give your reason in `accepted_reach` of system.yml."
         yield (
             f"The load reaches no tier behind the first, so the cells of {listed(tiers)} say little. "

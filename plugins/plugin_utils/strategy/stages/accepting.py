@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from ...plan.own_tests import tests_of
+from ...plan.promises import promises_of
 from ...records.kind import Kind, slug_of
 from ...system.accepted_failure import AcceptedFailure
 from ..fault_plan import FaultPlan
@@ -39,7 +39,7 @@ class Accepting:
 
     def __init__(self, space: Space):
         self._space = space
-        self._entries = tests_of(space.system, space.cluster).accepted_failures
+        self._entries = promises_of(space.system, space.cluster).accepted_failures
         self._claims: list[_Claim] = []
         self._controls: dict[tuple[str, FaultPlan], Tally] = {}
         """The runs of each control, by the kind that must vanish in them."""

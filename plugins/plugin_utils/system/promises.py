@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The keys of `system.yml` with which users bring their own load and checks (docs/guides/applications.md)."""
+"""The keys of `system.yml` that give a load, and what must be true (docs/guides/applications.md)."""
 
 from __future__ import annotations
 
@@ -224,8 +224,11 @@ def _with_name(given: Any) -> Any:
     return given
 
 
-class OwnTests(HandWritten):
-    """`antithesis` names the services whose test commands are the load; `true` only judges assertions."""
+class LoadAndPromises(HandWritten):
+    """The load of a system, what must be true under it, and the failures that the user accepts.
+
+    `antithesis` names the services whose test commands are the load; `true` only judges assertions.
+    """
 
     load: AnyLoad | None = None
     """[A URL or a command](loads.md) that uses the system. A scenario without a `workload` sends it."""
@@ -343,7 +346,7 @@ class OwnTests(HandWritten):
         return bool(self.acknowledged) or any(load.store for load in self.named_loads.values())
 
     @model_validator(mode="after")
-    def _sound_tests(self) -> OwnTests:
+    def _sound_tests(self) -> LoadAndPromises:
         problems, rules = [], dict[str, str]()
         for rule, name, check in self.checks:
             problems += [misfit.under(f"{rule}.{name}") for misfit in check.misfits(rule)]

@@ -14,13 +14,13 @@ from ..images.shared_volumes import sharing_notes
 from ..records.plan_criteria import PlannedOutage
 from ..scenario.scenario import Scenario
 from ..system.outage import planned_outage
-from ..system.own_tests import ACKNOWLEDGED, URL, Check, OwnTests, load_key
+from ..system.promises import ACKNOWLEDGED, URL, Check, LoadAndPromises, load_key
 from ..system.system_model import System
 
 
-def tests_of(system: str, cluster: ClusterView) -> OwnTests:
-    """Return the load and the checks of a system."""
-    tests: OwnTests = cluster.own_tests.get(system) or OwnTests()
+def promises_of(system: str, cluster: ClusterView) -> LoadAndPromises:
+    """Return the load and the promises of a system."""
+    tests: LoadAndPromises = cluster.own_tests.get(system) or LoadAndPromises()
     return tests
 
 
@@ -45,7 +45,7 @@ def is_application(system: str, cluster: ClusterView) -> bool:
 
 def load_hosts(system: str, cluster: ClusterView, name: str | None = None) -> list[str]:
     """Return the hosts that run a system's own loads, or the one of this name; raises ValueError."""
-    tests = tests_of(system, cluster)
+    tests = promises_of(system, cluster)
     places = {
         f"{load_key(own)}.in": load.in_ for own, load in tests.named_loads.items() if name in (None, own)
     }
@@ -58,7 +58,7 @@ def load_hosts(system: str, cluster: ClusterView, name: str | None = None) -> li
 def naming_problems(system: str, cluster: ClusterView) -> Iterator[Mistake]:
     """Yield the first service or node of a `system.yml` that the cluster does not have."""
     try:
-        cluster.layout(system).nodes_named("no_faults_on", tests_of(system, cluster).no_faults_on)
+        cluster.layout(system).nodes_named("no_faults_on", promises_of(system, cluster).no_faults_on)
         load_hosts(system, cluster)
         promised_restarts(system, cluster)
         exempt_units(system, cluster)
@@ -69,7 +69,7 @@ def naming_problems(system: str, cluster: ClusterView) -> Iterator[Mistake]:
 
 def promised_restarts(system: str, cluster: ClusterView) -> dict[str, list[str]]:
     """Return, by node, the units that must come back by themselves after a crash; raises ValueError."""
-    restarts = tests_of(system, cluster).restarts
+    restarts = promises_of(system, cluster).restarts
     if restarts is None:
         return {}
     layout = cluster.layout(system)
@@ -78,12 +78,12 @@ def promised_restarts(system: str, cluster: ClusterView) -> dict[str, list[str]]
 
 def exempt_units(system: str, cluster: ClusterView) -> dict[str, list[str]]:
     """Return, by node, the units whose loss may exceed `longest_outage`; raises ValueError."""
-    return cluster.layout(system).units_named("outage.exempt", tests_of(system, cluster).outage.exempt)
+    return cluster.layout(system).units_named("outage.exempt", promises_of(system, cluster).outage.exempt)
 
 
 def planned_checks(system: str, cluster: ClusterView) -> dict[str, Any] | None:
     """Return the `checks` of a plan; None if there is nothing to ask, watch or allow. Raises ValueError."""
-    tests = tests_of(system, cluster)
+    tests = promises_of(system, cluster)
     has_own = tests.checks or tests.verify or tests.named_loads or tests.antithesis is not None
     if not (has_own or cluster.floating_addresses or is_application(system, cluster)):
         return {"longest_loss_s": tests.longest_loss} if tests.longest_loss else None
@@ -132,4 +132,4 @@ def _planned(rule: str, name: str, check: Check, system: str, cluster: ClusterVi
 
 def outage_of(scenario: Scenario, cluster: ClusterView) -> PlannedOutage:
     """Return what counts as an outage in a scenario."""
-    return planned_outage(scenario.outage, tests_of(scenario.system, cluster).outage)
+    return planned_outage(scenario.outage, promises_of(scenario.system, cluster).outage)
