@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
 from ...module_utils.words import counted, duration, listed
-from ..records.judgement import NOT_RESTARTED, NOT_WHOLE, OUTAGE, SERVER_DOWN, TWO_HOLDERS
+from ..records.judgement import LOAD_FAILS, NOT_RESTARTED, NOT_WHOLE, OUTAGE, SERVER_DOWN, TWO_HOLDERS
 from ..records.kind import Kind
 from ..records.short_names import short_names
 from ..strategy.grid.cell_id import CellId
@@ -36,13 +36,17 @@ ROWS = {
     "calls": "one kind of request from one service to another",
 }
 ROLES = "(active) is the host that gets the requests, or that its peers follow; (standby) is another one."
-TIMES = "A time is the longest outage during the fault. A second one, after `then`, followed the fault's end."
+TIMES = "A time is the longest outage during the fault; a time after `then` is one after the fault had ended."
 CUT_SHORT = "≥: the outage lasted until the testbed ended the fault."
+FAILED_ONCE = (
+    "✗?: the cell failed once. `only after other faults` means that it passed on a freshly reset site."
+)
 FAILURES = {
     OUTAGE: "requests failed or were slow for longer than allowed",
     NOT_RESTARTED: "the unit crashed, and systemd did not start it again",
     SERVER_DOWN: "a unit was still down long after the fault had ended",
     NOT_WHOLE: "a unit runs, but lacks a port or a connection that it had before the fault",
+    LOAD_FAILS: "the site was still down long after the fault had ended",
     TWO_HOLDERS: "two hosts had one floating address for longer than an outage may last",
 }
 """What the words in a failed cell mean, by the kind of failure."""
@@ -180,8 +184,10 @@ def marks(grid: GridResults) -> Iterator[str]:
         yield TIMES
     if any(cell.is_cut_short for cell in grid.cells):
         yield CUT_SHORT
+    if CellState.FAILED in states:
+        yield "✗: the cell failed twice."
     if CellState.FAILED_ONCE in states:
-        yield "✗?: the cell failed once, and then passed or was not repeated."
+        yield FAILED_ONCE
     for kind, meaning in FAILURES.items():
         if any(kind in cell.kinds for cell in grid.cells):
             yield f"{Kind(kind).short_words}: {meaning}."
