@@ -4,18 +4,35 @@
 
 from __future__ import annotations
 
+import json
 import os
+import shutil
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.excuses.starvation import (
     STARVED_MACHINE,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import judge
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Results
 
 
 def last_results(project):
     """Return the results of a project's last run."""
     return Results.read(project / "runs/latest")
+
+
+def judge_again(project, **sections):
+    """Return the results of a project's last run, had some sections of its plan had these keys.
+
+    Use this instead of a second run for a setting that only the judge reads.
+    """
+    run = shutil.copytree(project / "runs/latest", project / "runs/judged-again", dirs_exist_ok=True)
+    plan = json.loads((run / "plan.json").read_text())
+    for name, keys in sections.items():
+        plan[name] = plan.get(name, {}) | keys
+    (run / "plan.json").write_text(json.dumps(plan))
+    results, _records = judge(run)
+    return results
 
 
 def last_campaign(project):
