@@ -4,27 +4,27 @@ from __future__ import annotations
 
 import contextlib
 import os
+import warnings
 from pathlib import Path
 
 import pytest
+from ansible_collections.foundation.testbed.tests.support.lab_sharing import LabScheduling, SharedLabs
 from ansible_collections.foundation.testbed.tests.support.resuming import Resuming
 from ansible_collections.foundation.testbed.tests.support.rotation import Part
 from own_project import call
+from shared_projects import ETCD, TALLY, WITNESS, RestoreFailed, deployed_project
 from support import HERE, NODES, Lab, deployed, own_inventory, running_labs
 from xdist.scheduler import LoadScopeScheduling
+
+# The fixtures that stand for shared labs.
+SHARED_LABS = ("lab", "services", "tally", "witness", "etcd")
+HAS_FAILED = pytest.StashKey[bool]()
 
 
 @pytest.fixture(scope="session", autouse=True)
 def _root():
     if os.geteuid() != 0:
         pytest.exit("the integration tests make real nodes on this machine and need root", returncode=1)
-
-
-class LabScheduling(LoadScopeScheduling):
-    """Gives each worker whole files; all service tests go to one worker, because they share a lab."""
-
-    def _split_scope(self, nodeid):
-        return "services" if "/services/" in nodeid else nodeid.split("::")[0]
 
 
 class QuickScheduling(LoadScopeScheduling):
@@ -45,6 +45,7 @@ def pytest_xdist_make_scheduler(config, log):
 def pytest_configure(config):
     config.labs_before = running_labs()
     config.pluginmanager.register(config.getoption("part"))
+    config.pluginmanager.register(SharedLabs(SHARED_LABS))
     if record := os.environ.get("PASSED_LAB_TESTS"):
         config.pluginmanager.register(Resuming(Path(record), is_worker=hasattr(config, "workerinput")))
 
@@ -73,18 +74,74 @@ def pytest_addoption(parser):
     parser.addoption("--part", type=Part, default="1/1", help="run only this part of the files, such as 2/7")
 
 
-@pytest.fixture(scope="session")
-def lab(request, worker_id, tmp_path_factory):
-    """Three nodes with etcd and an observer, made once by each pytest-xdist worker."""
-    runs = tmp_path_factory.mktemp("runs")
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport(item):
+    report = yield
+    if report.failed:
+        item.stash[HAS_FAILED] = True
+    return report
+
+
+@pytest.fixture
+def borrow(request, shared_labs, tmp_path, tmp_path_factory):
+    """A function that returns the folder of a shared project, with its files and its lab as deployed."""
+
+    def restored(recipe):
+        name = recipe.testbed_id
+        project = shared_labs.use(name, lambda: deployed_project(recipe, tmp_path_factory.mktemp(name)))
+        project.restore_lab()
+        return project
+
+    def give_back(project):
+        project.restore_files(keep_in=tmp_path / "project")
+        # A failed test may have left what no snapshot covers, such as a power fault or a copy of the lab.
+        if request.node.stash.get(HAS_FAILED, False):
+            shared_labs.remove()
+
+    def borrow(recipe):
+        try:
+            project = restored(recipe)
+        except RestoreFailed as error:
+            warnings.warn(f"deploying {recipe.testbed_id} again: {error}", stacklevel=1)
+            shared_labs.remove()
+            project = restored(recipe)
+        request.addfinalizer(lambda: give_back(project))
+        return project.folder
+
+    return borrow
+
+
+@pytest.fixture
+def tally(borrow):
+    """The project in `subject/`: three nodes with disks, and a store whose defects can be switched on."""
+    return borrow(TALLY)
+
+
+@pytest.fixture
+def witness(borrow):
+    """The project of `witnessing.py`: two nodes with a container that says which faults it has felt."""
+    return borrow(WITNESS)
+
+
+@pytest.fixture
+def etcd(borrow):
+    """A project with the gallery's etcd: three nodes that may all be down at once."""
+    return borrow(ETCD)
+
+
+@pytest.fixture(scope="module")
+def lab(request, shared_labs, worker_id, tmp_path_factory):
+    """Three nodes with etcd and an observer. Nothing restores them: its tests prove that faults clean up."""
     if standing := request.config.getoption("inventory"):
-        yield Lab(standing.resolve(), runs)
-        return
-    inventory = HERE / "inventory"
-    if worker_id != "master":
-        inventory = own_inventory(inventory, int(worker_id[2:]), tmp_path_factory.mktemp("inventory"))
-    with deployed(Lab(inventory, runs)) as lab:
-        yield lab
+        return Lab(standing.resolve(), tmp_path_factory.mktemp("runs"))
+
+    def deploy():
+        inventory = HERE / "inventory"
+        if worker_id != "master":  # `make test` has two of these labs
+            inventory = own_inventory(inventory, int(worker_id[2:]), tmp_path_factory.mktemp("inventory"))
+        return deployed(Lab(inventory, tmp_path_factory.mktemp("runs")))
+
+    return shared_labs.use("lab", deploy)
 
 
 @pytest.fixture

@@ -6,12 +6,10 @@ from __future__ import annotations
 
 import json
 import os
-import shutil
 import subprocess
 import sys
 
 import pytest
-import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.settings import default_environment
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import SERVER_CRASHED
@@ -21,15 +19,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcom
     Outcome,
 )
 from judging import assert_judged
-from own_project import call, cluster
+from own_project import call
 from support import PLAYBOOK_TIMEOUT_S, ROOT
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
-OWN = {
-    "testbed_id": "ichains",
-    "subnet": "10.93.1.0/24",
-    "resource_limits": {"memory": "512M", "disk": "256M"},
-}
 KILL = {"type": "process", "action": "kill", "at": "1s", "for": "1s"}
 POWER_CUT = {
     "type": "power",
@@ -42,17 +35,6 @@ POWER_CUT = {
 CUT = {"type": "partition", "shape": "alone", "nodes": ["n3"], "at": "1s", "for": "1s"}
 
 
-@pytest.fixture(scope="module")
-def project(tmp_path_factory):
-    folder = shutil.copytree(
-        ROOT / "tests/integration/subject", tmp_path_factory.mktemp("chains") / "project"
-    )
-    file = (folder / "inventories/tally").rename(folder / "inventories/ichains") / "cluster.yml"
-    file.write_text(yaml.safe_dump(yaml.safe_load(file.read_text()) | OWN))
-    with cluster(folder, "ichains"):
-        yield folder
-
-
 def job(*conditions, chain=20, options=None, before=None, **workload):
     """Return an episode; `before` is a command that n2 runs before it."""
     scenario = {
@@ -60,7 +42,7 @@ def job(*conditions, chain=20, options=None, before=None, **workload):
         "workload": {"type": "set", "rate": 40, "minimum_operations": 10, **workload}, "recovery_wait": "10s",
         "conditions": conditions, "success_criteria": {"data_consistency": 1.0, "log_errors": 0},
     }  # fmt: skip
-    about = before and [sys.executable, "-m", command.__name__, "ssh", "-i", "ichains", "n2", before]
+    about = before and [sys.executable, "-m", command.__name__, "ssh", "-i", "itally", "n2", before]
     return {"scenario": scenario, "chain": chain, "about": about}
 
 
@@ -70,16 +52,16 @@ def run(project, folder, *jobs):
     (folder / "jobs.json").write_text(json.dumps(named))
     collections = dict.fromkeys(("PYTHONPATH", "ANSIBLE_COLLECTIONS_PATH"), str(ROOT / ".collections"))
     subprocess.run(
-        ["ansible-playbook", "-i", "inventories/ichains", f"--extra-vars=folder={folder}", "episodes.yml"],
+        ["ansible-playbook", "-i", "inventories/itally", f"--extra-vars=folder={folder}", "episodes.yml"],
         cwd=project, env=os.environ | default_environment() | collections, stdin=subprocess.DEVNULL,
         timeout=PLAYBOOK_TIMEOUT_S, check=True,
     )  # fmt: skip
     return [Outcome.model_validate_json((folder / f"{each['name']}.json").read_text()) for each in named]
 
 
-def test_a_correct_system_passes_a_chain_of_kills_and_partitions(project, tmp_path):
+def test_a_correct_system_passes_a_chain_of_kills_and_partitions(tally, tmp_path):
     outcomes = run(
-        project, tmp_path,
+        tally, tmp_path,
         job(CUT, chain=4, promise="eventual"), job(KILL | {"nodes": ["n1"]}, keys=3),
         job(KILL | {"nodes": ["n2"]}, promise="eventual", rate=80), job(CUT), job(), job(chain=1), job(),
     )  # fmt: skip
@@ -89,24 +71,24 @@ def test_a_correct_system_passes_a_chain_of_kills_and_partitions(project, tmp_pa
     assert (earlier.verdict, earlier.detail.keys > 15) == ("pass", True)
 
 
-def test_the_loss_of_only_old_data_fails_the_episode_and_is_judged_the_same_later(project, tmp_path):
+def test_the_loss_of_only_old_data_fails_the_episode_and_is_judged_the_same_later(tally, tmp_path):
     options = {"defects": "forgets"}
-    outcomes = run(project, tmp_path, *[job(CUT, options=options)] * 3)
+    outcomes = run(tally, tmp_path, *[job(CUT, options=options)] * 3)
     assert [(each.follows, list(each.failures)) for each in outcomes] == [
         ("", []),
         ("e0", ["lost"]),
         ("", []),
     ]
-    call(project, "report", str(tmp_path / "e1"), status=10)
+    call(tally, "report", str(tmp_path / "e1"), status=10)
     own, earlier = Results.read(tmp_path / "e1").checks
     assert (own.verdict, list(earlier.kinds)) == ("pass", ["lost"])
 
 
-def test_a_power_cut_loses_what_a_server_left_unsynced_at_its_start_but_only_after_a_reset(project, tmp_path):
+def test_a_power_cut_loses_what_a_server_left_unsynced_at_its_start_but_only_after_a_reset(tally, tmp_path):
     correct = {"defects": "needs_identity"}
     careless = {"defects": "never_syncs_identity"}
     control, after_reset, _first, chained, synced = run(
-        project, tmp_path,
+        tally, tmp_path,
         job(POWER_CUT, chain=1, options=correct), job(POWER_CUT, chain=1, options=careless),
         job(options=careless), job(POWER_CUT, options=careless),
         job(POWER_CUT | {"sync_first": True}, chain=1, options=careless),
@@ -117,9 +99,9 @@ def test_a_power_cut_loses_what_a_server_left_unsynced_at_its_start_but_only_aft
     assert (synced.follows, synced.failures, synced.void) == ("", {}, "")
 
 
-def test_what_happens_to_a_server_between_two_episodes_counts(project, tmp_path):
+def test_what_happens_to_a_server_between_two_episodes_counts(tally, tmp_path):
     outcomes = run(
-        project, tmp_path,
+        tally, tmp_path,
         job(), job(before="systemctl kill -s SEGV tally"), job(), job(before="systemctl stop tally"), job(),
     )  # fmt: skip
     assert [(each.follows, list(each.failures), each.void) for each in outcomes] == [

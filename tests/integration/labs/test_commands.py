@@ -19,7 +19,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.command imp
 from judging import assert_judged, last_campaign, last_results
 from own_project import call, cluster
 from support import ROOT
-from witnessing import SYSTEM, run_fault, write_project, write_yaml
+from witnessing import SYSTEM, run_fault, write_yaml
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
 CLUSTER = {
@@ -154,14 +154,12 @@ def test_a_search_takes_the_same_steps_and_keeps_the_warnings(folder):
     assert any("reset[0]:" in note for note in last_campaign(folder).notes)
 
 
-def test_with_in_a_command_runs_inside_the_container_of_its_node(tmp_path):
-    write_project(tmp_path, testbed_id="icommands2", subnet="10.102.1.0/24")
+def test_with_in_a_command_runs_inside_the_container_of_its_node(witness):
     keys = {
         "reset": [{"shell": "ls /witness.py >/tmp/reset", "in": "n1"}, "touch /srv/on-the-node"],
         "actions": {"look": {"shell": "cat /tmp/reset | grep witness", "in": "n1"}},
     }
-    write_yaml(tmp_path / "roles/witness/system.yml", SYSTEM | keys)
-    with cluster(tmp_path, "icommands2"):
-        call(tmp_path, "reset")
-        run_fault(tmp_path, {"type": "action", "name": "look"}, seconds=2)
-        assert on(tmp_path, "n1", "test ! -e /tmp/reset && ls /srv") == ["on-the-node"]
+    write_yaml(witness / "roles/witness/system.yml", SYSTEM | keys)
+    call(witness, "reset")
+    run_fault(witness, {"type": "action", "name": "look"}, seconds=2)
+    assert on(witness, "n1", "test ! -e /tmp/reset && ls /srv") == ["on-the-node"]

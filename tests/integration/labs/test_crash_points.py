@@ -4,17 +4,14 @@
 
 from __future__ import annotations
 
-import shutil
-
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Doubt
 from judging import assert_judged, last_results
-from own_project import call, cluster
-from support import ROOT
+from own_project import call
+from shared_projects import plant_defects
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
-OWN = {"testbed_id": "ipoints", "subnet": "10.77.97.0/24", "node_count": 2, "allow_outages": True}
 ACTIONS = {
     "ask": {"operation": "health"},
     "broken": "false",
@@ -24,21 +21,18 @@ ACTIONS = {
 AT_WRITE = {"type": "crash_point", "action": "kill_after", "point": "write log", "occurrence": 10}
 
 
-@pytest.fixture(scope="module")
-def project(tmp_path_factory):
-    folder = shutil.copytree(
-        ROOT / "tests/integration/subject", tmp_path_factory.mktemp("points") / "project"
-    )
-    file = (folder / "inventories/tally").rename(folder / "inventories/ipoints") / "cluster.yml"
-    for path, keys in ((file, OWN), (folder / "roles/tally/system.yml", {"actions": ACTIONS})):
-        path.write_text(yaml.safe_dump(yaml.safe_load(path.read_text()) | keys))
-    with cluster(folder, "ipoints"):
-        yield folder
+@pytest.fixture
+def project(tally):
+    path = tally / "roles/tally/system.yml"
+    path.write_text(yaml.safe_dump(yaml.safe_load(path.read_text()) | {"actions": ACTIONS}))
+    return tally
 
 
-def run(project, status, *conditions, **options):
+def run(project, status, *conditions, defects=None):
+    if defects:
+        plant_defects(defects)
     scenario = {
-        "name": "s", "system": "tally", "options": options, "duration": "14s",
+        "name": "s", "system": "tally", "duration": "14s",
         "workload": {"type": "set", "rate": 30, "minimum_operations": 20},
         "conditions": [{"nodes": ["n1"], "at": "2s", "for": "3s", **each} for each in conditions],
         "success_criteria": {"data_consistency": 1.0},

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import contextlib
 import json
-import shutil
 from concurrent.futures import ThreadPoolExecutor, wait
 
 import pytest
@@ -14,12 +13,12 @@ import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import NO_ANSWER, Doubt
 from ansible_collections.foundation.testbed.tests.support.busy_loops import busy_loops
 from judging import assert_judged, last_campaign, last_results
-from own_project import call, cluster
+from own_project import call
+from shared_projects import TALLY, plant_defects
 from starving import starved_lab
-from support import HERE, wait_until
+from support import wait_until
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
-OWN = {"testbed_id": "iexcuses", "subnet": "10.100.1.0/24"}
 CUT = {"type": "partition", "shape": "alone", "nodes": ["n2"], "at": "2s", "for": "1.5s"}
 QUEUE = {
     "enqueue": {"method": "POST", "path": "/enqueue/$key", "body": ["$value"]},
@@ -32,13 +31,10 @@ def edit(path, change):
     path.write_text(yaml.safe_dump(data | change(data)))
 
 
-@pytest.fixture(scope="module")
-def project(tmp_path_factory):
-    folder = shutil.copytree(HERE / "subject", tmp_path_factory.mktemp("subject"), dirs_exist_ok=True)
-    inventory = (folder / "inventories/tally").rename(folder / "inventories/iexcuses")
-    edit(inventory / "cluster.yml", lambda _cluster: OWN)
+@pytest.fixture
+def project(tally):
     edit(
-        folder / "roles/tally/system.yml",
+        tally / "roles/tally/system.yml",
         lambda system: {
             "workloads": ["set", "queue"],
             "client": system["client"] | {"operations": system["client"]["operations"] | QUEUE},
@@ -46,8 +42,7 @@ def project(tmp_path_factory):
             "recovery_step_after": ["link"],
         },
     )
-    with cluster(folder, "iexcuses"):
-        yield folder
+    return tally
 
 
 def write_scenario(project, defects, conditions, **keys):
@@ -60,7 +55,8 @@ def write_scenario(project, defects, conditions, **keys):
 
 
 def run(project, defects, conditions, status, **keys):
-    write_scenario(project, defects, conditions, **keys)
+    plant_defects(defects)
+    write_scenario(project, None, conditions, **keys)
     call(project, "run", "s.yml", status=status)
     return last_results(project)
 
@@ -124,7 +120,7 @@ def starved_search(project, defects):
     with ThreadPoolExecutor() as pool:
         searching = pool.submit(search, project, defects, (0, 10, 11), f"{budget_s}s")
         wait_until(has_begun, "the first episode", budget_s)
-        with starved_lab(OWN["testbed_id"]):
+        with starved_lab(TALLY.testbed_id):
             wait([searching], timeout=budget_s)
     return searching.result()
 
@@ -156,7 +152,7 @@ def test_busy_loops_at_the_lowest_priority_do_not_excuse_the_errors_of_a_pause(p
 @pytest.mark.alone
 def test_a_slow_answer_on_a_starved_lab_is_unknown(project):
     impossible = {"average_response_time": 0.01}
-    with starved_lab(OWN["testbed_id"]):
+    with starved_lab(TALLY.testbed_id):
         results = run(project, None, [], 11, success_criteria=impossible, excuse_starvation=True)
     assert_judged(results, "criteria", "unknown", excused_by="a starved machine")
 

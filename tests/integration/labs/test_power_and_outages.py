@@ -53,23 +53,6 @@ def nodes_with(event, ledger):
     return {entry["node"] for entry in ledger if entry["event"] == event}
 
 
-class TestEtcd:
-    @pytest.fixture(scope="class")
-    def folder(self, tmp_path_factory):
-        yield from lab_of("etcd", 11, tmp_path_factory)
-
-    @pytest.mark.parametrize("fault", [KILL, OFF], ids=["killed", "without power"])
-    def test_it_keeps_its_data_if_all_nodes_are_down_until_the_end(self, folder, fault):
-        ledger = ledger_of(folder, "etcd", "6s", fault | ALL | {"at": "3800ms", "for": "2s"})
-        assert nodes_with("end", ledger) >= {"n1", "n2", "n3"}
-
-    @pytest.mark.parametrize("nodes", [["n2"], ["n1", "n2", "n3"]], ids=["one", "all"])
-    def test_a_node_that_boots_during_a_partition_is_cut_off_again(self, folder, nodes):
-        off = OFF | {"nodes": nodes, "max_down": 3, "at": "4s", "for": "2s"}
-        ledger = ledger_of(folder, "etcd", "24s", CUT | {"for": "20s"}, off)
-        assert nodes_with("restored", ledger) == set(nodes)
-
-
 class TestNats:
     @pytest.fixture(scope="class")
     def folder(self, tmp_path_factory):
@@ -103,3 +86,17 @@ class TestGalera:
             "n2",
             "n3",
         }
+
+
+# Last, as a shared lab stays up until the end of its file.
+class TestEtcd:
+    @pytest.mark.parametrize("fault", [KILL, OFF], ids=["killed", "without power"])
+    def test_it_keeps_its_data_if_all_nodes_are_down_until_the_end(self, etcd, fault):
+        ledger = ledger_of(etcd, "etcd", "6s", fault | ALL | {"at": "3800ms", "for": "2s"})
+        assert nodes_with("end", ledger) >= {"n1", "n2", "n3"}
+
+    @pytest.mark.parametrize("nodes", [["n2"], ["n1", "n2", "n3"]], ids=["one", "all"])
+    def test_a_node_that_boots_during_a_partition_is_cut_off_again(self, etcd, nodes):
+        off = OFF | {"nodes": nodes, "max_down": 3, "at": "4s", "for": "2s"}
+        ledger = ledger_of(etcd, "etcd", "24s", CUT | {"for": "20s"}, off)
+        assert nodes_with("restored", ledger) == set(nodes)

@@ -4,28 +4,18 @@
 
 from __future__ import annotations
 
-import shutil
-
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Doubt
 from judging import assert_judged, finding_names, judgements, last_results
-from own_project import call, cluster
-from support import HERE
+from own_project import call
+from shared_projects import plant_defects
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
 CUT = {"type": "partition", "shape": "alone", "nodes": ["n3"], "at": "2s", "for": "1.5s"}
 RUN, SEARCH = ["run"], ["search", "--budget=60s", "--labs=1"]
 EVENTUAL = {"promise": "eventual", "final_read_timeout": "10s"}
 WRITES_EVERYWHERE = {"clients": [{"to": "leader"}, {"to": "each", "mix": {"add": 1}}]}
-
-
-@pytest.fixture(scope="module")
-def folder(tmp_path_factory):
-    folder = shutil.copytree(HERE / "subject", tmp_path_factory.mktemp("subject"), dirs_exist_ok=True)
-    (folder / "inventories/tally").rename(folder / "inventories/itally")
-    with cluster(folder, "itally"):
-        yield folder
 
 
 def carry_out(folder, command, options, status, **workload):
@@ -38,11 +28,12 @@ def carry_out(folder, command, options, status, **workload):
     call(folder, *command, "cut.yml", status=status)
 
 
-@pytest.mark.parametrize(("options", "workload"), [({}, {}), ({"defects": "forwards"}, WRITES_EVERYWHERE)])
-def test_a_correct_store_passes_with_all_its_nodes_checked(folder, options, workload):
-    carry_out(folder, RUN, options, 0, **workload)
+@pytest.mark.parametrize(("variant", "workload"), [(None, {}), ("forwards", WRITES_EVERYWHERE)])
+def test_a_correct_store_passes_with_all_its_nodes_checked(tally, variant, workload):
+    plant_defects(variant)
+    carry_out(tally, RUN, {}, 0, **workload)
     for rule in ("recovery", "old_keys"):
-        assert judgements(last_results(folder), rule, "pass", doubt=Doubt.NOT_CHECKED) == []
+        assert judgements(last_results(tally), rule, "pass", doubt=Doubt.NOT_CHECKED) == []
 
 
 @pytest.mark.parametrize(
@@ -53,18 +44,19 @@ def test_a_correct_store_passes_with_all_its_nodes_checked(folder, options, work
         ("forwards,stops_forwarding", WRITES_EVERYWHERE, "refuses writes", ["n3"]),
     ],
 )
-def test_a_defect_that_a_new_key_does_not_show_fails_the_run(folder, defects, workload, kind, nodes):
-    carry_out(folder, RUN, {"defects": defects}, 10, **workload)
-    assert_judged(last_results(folder), "old_keys", "fail", kind=kind, nodes=nodes)
+def test_a_defect_that_a_new_key_does_not_show_fails_the_run(tally, defects, workload, kind, nodes):
+    plant_defects(defects)
+    carry_out(tally, RUN, {}, 10, **workload)
+    assert_judged(last_results(tally), "old_keys", "fail", kind=kind, nodes=nodes)
 
 
-def test_a_correct_queue_gets_time_to_deliver(folder):
-    carry_out(folder, RUN, {"delay": "1500ms"}, 0, **EVENTUAL)
+def test_a_correct_queue_gets_time_to_deliver(tally):
+    carry_out(tally, RUN, {"delay": "1500ms"}, 0, **EVENTUAL)
 
 
-def test_a_queue_that_is_still_delivering_is_unknown(folder):
-    carry_out(folder, RUN, {"delay": "13s"}, 11, **EVENTUAL)
-    assert_judged(last_results(folder), "history", "unknown", excused_by="arriving writes")
+def test_a_queue_that_is_still_delivering_is_unknown(tally):
+    carry_out(tally, RUN, {"delay": "13s"}, 11, **EVENTUAL)
+    assert_judged(last_results(tally), "history", "unknown", excused_by="arriving writes")
 
 
 @pytest.mark.parametrize(
@@ -77,6 +69,7 @@ def test_a_queue_that_is_still_delivering_is_unknown(folder):
         ("repeats", EVENTUAL, "duplicate"),
     ],
 )
-def test_a_search_with_the_default_faults_finds_each_defect(folder, defect, workload, finding):
-    carry_out(folder, SEARCH, {"defects": defect}, 10, **workload)
-    assert any(name.startswith(finding) for name in finding_names(folder))
+def test_a_search_with_the_default_faults_finds_each_defect(tally, defect, workload, finding):
+    plant_defects(defect)
+    carry_out(tally, SEARCH, {}, 10, **workload)
+    assert any(name.startswith(finding) for name in finding_names(tally))

@@ -7,26 +7,13 @@ from __future__ import annotations
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Results
-from own_project import call, cluster
+from own_project import call
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
-LAB = "istreams"
-CLUSTER = {
-    "plugin": "foundation.testbed.cluster", "testbed_id": LAB, "subnet": "10.77.209.0/24", "node_count": 3,
-    "applications": ["etcd"], "metrics": False,
-}  # fmt: skip
 ERASE_AT_EACH_START = (
     "printf '[Service]\\nExecStartPre=/usr/bin/find /var/lib/etcd -mindepth 1 -delete\\n' "
     "> /etc/systemd/system/etcd.service.d/erase.conf && systemctl daemon-reload"
 )
-
-
-@pytest.fixture
-def project(tmp_path):
-    (tmp_path / "inventories" / LAB).mkdir(parents=True)
-    (tmp_path / "inventories" / LAB / "cluster.yml").write_text(yaml.safe_dump(CLUSTER))
-    with cluster(tmp_path, LAB):
-        yield tmp_path
 
 
 def run(project, *conditions, status):
@@ -39,16 +26,16 @@ def run(project, *conditions, status):
     return Results.read(project / "runs/latest")
 
 
-def test_etcd_passes_under_faults_and_fails_once_it_forgets_its_data(project):
+def test_etcd_passes_under_faults_and_fails_once_it_forgets_its_data(etcd):
     control = run(
-        project,
+        etcd,
         {"type": "partition", "shape": "alone", "nodes": ["n1"], "at": "2s", "for": "4s"},
         {"type": "power", "action": "crash", "nodes": ["n2"], "at": "10s", "for": "5s"},
         status=0,
     )
     assert {count.violation: count.share for count in control.would_have_caught}["a skipped event"] > 0.5
     for node in ("n1", "n2", "n3"):
-        call(project, "ssh", node, ERASE_AT_EACH_START)
+        call(etcd, "ssh", node, ERASE_AT_EACH_START)
     kill_all = {"type": "process", "action": "kill", "nodes": "all", "max_down": 3, "at": "4s", "for": "2s"}
-    (check,) = run(project, kill_all, status=10).checks
+    (check,) = run(etcd, kill_all, status=10).checks
     assert {"lost", "reordered"} <= check.kinds.keys()

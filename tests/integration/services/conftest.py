@@ -7,11 +7,11 @@ from services_lab import NODES, Services
 from support import HERE, Lab, deployed
 
 
-@pytest.fixture(scope="package")
-def services(tmp_path_factory):
-    """Four nodes with foundation and mabeam and two observers, removed after the last test of this folder."""
-    with deployed(Lab(HERE / "inventory_services", tmp_path_factory.mktemp("services-runs"))) as lab:
-        yield lab
+@pytest.fixture(scope="module")
+def services(shared_labs, tmp_path_factory):
+    """Four nodes with foundation and mabeam, and two observers. Nothing restores them."""
+    inventory = HERE / "inventory_services"
+    return shared_labs.use("services", lambda: deployed(Lab(inventory, tmp_path_factory.mktemp("runs"))))
 
 
 @pytest.fixture

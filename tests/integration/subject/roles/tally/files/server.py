@@ -3,6 +3,7 @@
 """`server.py OWN_ADDRESS PRIMARY_ADDRESS TIMEOUT_MS DELAY_MS [DEFECT ...]`: sets on a primary and replicas.
 
 The primary syncs each element before it answers. Replicas copy its log, and serve reads that may be stale.
+The file /etc/tally-defects may list further defects, separated by commas.
 The defects begin when a node hears from a peer again after missing it for longer than the timeout.
 
 A replica: `segfault`; `leak` (takes all memory); `exits` (with status 1); `complains` (logs an error);
@@ -36,6 +37,8 @@ from pathlib import Path
 
 PORT, DATA = 7500, Path("/var/lib/tally/log")
 OWN, PRIMARY, TIMEOUT_MS, DELAY_MS, *DEFECTS = sys.argv[1:]
+with suppress(FileNotFoundError):
+    DEFECTS += Path("/etc/tally-defects").read_text().replace(",", " ").split()
 log = []  # key, element, and the time from which reads return it
 locked = set()
 queues = defaultdict(deque)
