@@ -11,6 +11,7 @@ import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.site_map import SiteMap
 from ansible_collections.foundation.testbed.tests.support.sentinel_site import HOSTS, SYSTEM, write_site
+from judging import judge_again
 from own_project import call, cluster
 from support import record
 
@@ -146,6 +147,5 @@ def test_a_primary_that_is_cut_from_its_peers_loses_writes_unless_that_is_allowe
     cut = {"type": "partition", "nodes": [ACTIVE], "peers": ["db"], "at": "3s", "for": "8s"}
     (site / "roles/site/system.yml").write_text(yaml.safe_dump(system))
     assert run(site, cut, duration="14s", status=10) == [("lost_writes", [])]
-    (site / "roles/site/system.yml").write_text(yaml.safe_dump({**system, "longest_loss": "30s"}))
-    assert run(site, cut, duration="14s") == []
-    assert record(site / "runs/latest", "results.json")["losses"]
+    allowed = judge_again(site, checks={"longest_loss_s": 30})
+    assert allowed.verdict == "pass" and allowed.losses
