@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.kind import Kind
 from support import (
     HERE,
     ROOT,
@@ -75,4 +76,4 @@ def test_a_stage_runs_the_findings_and_then_searches(tmp_path):
     (folder,) = lab.runs_dir.glob("*-pipeline")
     regress, search = record(folder, "pipeline.json")["stages"][0]["steps"]
     assert (regress["verdict"], search["verdict"]) == ("pass", "fail")
-    assert "data-loss" in search["reason"] and (folder / "1-search" / search["report"]).exists()
+    assert Kind("lost").title in search["reason"] and (folder / "1-search" / search["report"]).exists()

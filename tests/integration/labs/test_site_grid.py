@@ -38,7 +38,7 @@ def test_beside_busy_loops_the_four_mistakes_are_finished_findings_and_their_fix
         assert all(finding.is_done for finding in summary.findings)
         assert summary.grid.untried == []
         (folder / "mistakes.yml").write_text("{}")
-        fixed = grid(folder, "--only", "broken", status=0)
+        fixed = grid(folder, "--only", "failed", status=0)
     broken = {(cell.row, cell.column) for cell in summary.grid.cells if cell.has_failed}
     assert {(cell.row, cell.column) for cell in fixed.grid.cells} == {*broken, ("all hosts", "no fault")}
 

@@ -8,6 +8,7 @@ import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagnosis import Topic
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.cell_id import CellId, Row
 from own_project import call, cluster
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow, pytest.mark.timeout(2400)]
@@ -140,5 +141,7 @@ def test_one_command_deploys_the_remedy_for_a_lost_folder_and_shows_that_it_has_
         assert (finding.diagnosis.topic, finding.fix.has_held) == (Topic.RUN_FOLDER, True)
         assert finding.diagnosis.where[0].startswith("roles/units/tasks/main.yml:1 ")
         paste_fixes(tmp_path, run, lambda _name: "two")
-        _run, fixed = grid(tmp_path, "--only", "broken", "--labs", "2", status=0)
-    assert [cell.name for cell in fixed.grid.cells if cell.change == "better"] == ["two rebooted"]
+        _run, fixed = grid(tmp_path, "--only", "failed", "--labs", "2", status=0)
+    assert [cell.id for cell in fixed.grid.cells if cell.change == "better"] == [
+        CellId(Row("two"), "rebooted")
+    ]

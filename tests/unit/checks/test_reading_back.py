@@ -10,7 +10,7 @@ from unittest.mock import MagicMock
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.agent.store_tasks import remove_places
 from ansible_collections.foundation.testbed.plugins.module_utils.stores import places, reading_back
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_back import ReadBack
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_back import is_among
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -57,9 +57,9 @@ def test_reads_that_are_incomplete_or_never_agree_give_an_error_and_no_values(mo
 @given(st.sets(st.integers(0, 40)), st.sets(st.integers(0, 40)))
 def test_the_short_form_has_exactly_the_values_that_were_read(first, second):
     values = {f"0123abcd-{number}" for number in first} | {f"ffffffff-{number}" for number in second}
-    read = ReadBack(place="", generators=[], at_s=0, found=reading_back.as_ranges([*values, "marker-1"]))
+    found = reading_back.as_ranges([*values, "marker-1"])
     every = (f"{prefix}-{number}" for prefix in ("0123abcd", "ffffffff") for number in range(42))
-    assert set(filter(read.has, every)) == values
+    assert {value for value in every if is_among(value, found)} == values
 
 
 def test_a_place_stays_noted_until_it_is_removed_and_no_other_is_touched(monkeypatch, tmp_path):

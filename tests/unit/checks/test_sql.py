@@ -53,7 +53,8 @@ def test_a_count_of_zero_is_a_row_but_does_not_satisfy_sometimes(program):
 
 
 def test_rows_without_columns_are_found():
-    assert of_rows("psql", Ended(0, "\n(3 rows)\n"))[::2] == ("found", 3)
+    rows = of_rows("psql", Ended(0, "\n(3 rows)\n"))
+    assert (rows.result, rows.size) == ("found", 3)
 
 
 def test_a_long_result_whose_middle_was_cut_out_keeps_its_size():

@@ -25,7 +25,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules imp
     named_checks,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import apply_rule
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import CHECK, LOST_WRITES
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import LOST_WRITES
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.kind import check_key
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan_checks import PlannedChecks
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_back import ReadBack
@@ -139,7 +140,7 @@ FAILURES = {
     of_store: ("lost_writes", [LOST_WRITES]),
     of_set: ("history", ["lost"]),
     of_eventual_set: ("history", ["lost"]),
-    of_ids: ("named_checks", [f"{CHECK}ids"]),
+    of_ids: ("named_checks", [check_key("ids")]),
 }
 each_detector = pytest.mark.parametrize("detector", FAILURES)
 

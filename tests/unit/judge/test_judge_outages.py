@@ -142,7 +142,7 @@ def test_a_run_says_so_if_it_does_not_judge_the_outage_that_the_system_allows(pr
 def test_an_outage_after_the_heal_fails_the_criterion_too():
     criterion = judged(plan_with(), at_rate(down((4, 5), (21, 27))))
     assert (criterion.verdict, criterion.actual) == ("fail", 6)
-    assert "after the fault of fault hit" in criterion.reason
+    assert "after the end of fault hit" in criterion.reason
 
 
 @pytest.mark.parametrize(("to_s", "length"), [(12.74, "8.8"), (9.02, "5.1"), (9.1, "5.1")])
@@ -293,7 +293,7 @@ GIVEN_BACK = [*TAKEN_OVER, holds("app-2", 21)]
 
 
 def test_two_holders_after_a_crash_fail_although_no_request_does():
-    summary = "app-1 and app-2 both held 10.0.0.9 for 14.0 s, from 7.0 s; allowed 5 s."
+    summary = "app-1 and app-2 both had 10.0.0.9 for 14.0 s, from 7.0 s; allowed 5 s."
     assert on_two_holders(plan_with(), GIVEN_BACK) == [("fail", summary)]
 
 

@@ -8,6 +8,7 @@ import html
 import re
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.kind import Kind
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.markdown import summary, with_code
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.page import (
@@ -79,5 +80,5 @@ def test_the_sentence_the_reasons_and_the_notes_of_a_page_have_code(unknown):
 
 
 def test_the_page_of_a_finding_has_code_in_its_headline_and_its_reasons(unknown):
-    page = render(unknown, RunRecords(), None, finding=AboutFinding("lost", "n", "See `h`.", [], None))
+    page = render(unknown, RunRecords(), None, finding=AboutFinding(Kind("lost"), "See `h`.", [], None))
     assert "See <code>h</code>." in page and CODE[1] in page

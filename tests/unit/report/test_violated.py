@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import html
 import random
 
 import pytest
@@ -53,28 +54,33 @@ def published(folder):
     return shown[0], (folder / "summary.md").read_text(), (folder / "report.html").read_text()
 
 
-def assert_tables(terminal, summary, page):
+def assert_tables(terminal, summary, page, title):
     assert "15  <b>" in terminal and r"| 15 | \<b> |" in summary and "<td>15</td><td>&lt;b&gt;</td>" in page
     for text in (terminal, summary, page.replace("</span>", "")):
-        assert f"violated: {NAME}" in text and "id / 15" not in text
+        assert title in html.unescape(text) and "id / 15" not in text
 
 
 def test_a_run_shows_the_rows_of_a_query_as_a_table():
     plan = plan_with(sql="SELECT")
     page = render(RESULTS, RunRecords(plan), None)
-    assert_tables(verdict_table(RESULTS, plan), markdown.summary(RESULTS, plan, {}), page)
+    assert_tables(
+        verdict_table(RESULTS, plan), markdown.summary(RESULTS, plan, {}), page, f"violated: {NAME}"
+    )
 
 
 def test_a_search_shows_the_rows_of_its_kept_run_and_keeps_the_name_of_its_test_case(tmp_path):
     (records := tmp_path / "records/kept").mkdir(parents=True)
     (records / "results.json").write_text(RESULTS.model_dump_json())
     (records / "plan.json").write_text(plan_with(sql="SELECT").model_dump_json(by_alias=True))
-    assert_tables(*published(tmp_path))
+    assert_tables(*published(tmp_path), f'The check "{NAME}" fails')
     assert 'name="all-is-paid"' in (tmp_path / "junit.xml").read_text()
 
 
 def test_a_search_without_that_run_shows_the_line_that_it_has_stored(tmp_path):
-    assert all(f"violated: {NAME}" in text and "id / 15" in text for text in published(tmp_path))
+    assert all(
+        f'The check "{NAME}" fails' in html.unescape(text) and "id / 15" in text
+        for text in published(tmp_path)
+    )
 
 
 def test_the_pairs_of_faults_are_folded_away(tmp_path):

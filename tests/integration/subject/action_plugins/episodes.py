@@ -12,7 +12,7 @@ from typing import ClassVar
 from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.campaign_action import (
     CampaignAction,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.labs import Job
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.job import Job
 
 
 class Script:
