@@ -251,7 +251,7 @@ def test_the_boot_of_a_state_that_the_repository_has_outdated_is_no_cold_start(t
     twin, site, _playbooks = twin_reset(COLD)
     site.is_current.return_value = False
     twin.reset("site", {})
-    assert completed(twin).cold_start is None
+    assert completed(twin).site.cold_start is None
 
 
 @pytest.mark.parametrize(("has_survived_one", "waits"), [(False, 0), (True, 1)])
