@@ -38,16 +38,19 @@ def missed_mistakes(summary: Summary) -> list[str]:
     return [variable for variable, topic in MISTAKES.items() if topic not in topics]
 
 
-def testbed(*arguments: str) -> int:
+def testbed(*arguments: str, ignores_ctrl_c: bool = False) -> int:
     """Run a command in the copy of the example, and return its exit status."""
     print(f"\n$ testbed {' '.join(arguments)}", flush=True)
     return subprocess.run(
-        [sys.executable, "-m", command.__name__, *arguments], cwd=FOLDER, check=False
+        [sys.executable, "-m", command.__name__, *arguments],
+        cwd=FOLDER,
+        check=False,
+        start_new_session=ignores_ctrl_c,
     ).returncode
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Return the exit status. The twin is removed whatever happens, and the results stay."""
+    """Return the exit status. The twin is removed, also after an error or Ctrl-C, and the results stay."""
     if os.geteuid() != 0:
         print("A lab on this machine needs root; run: sudo make grid", file=sys.stderr)
         return 1
@@ -61,7 +64,7 @@ def main(arguments: Sequence[str]) -> int:
     try:
         status = testbed("up") or testbed("grid", *arguments)
     finally:
-        removal = testbed("down")
+        removal = testbed("down", ignores_ctrl_c=True)
     grids = list(FOLDER.glob("runs/*-grid-site/report.html"))
     if status not in VERDICTS or not grids:
         return status or 1

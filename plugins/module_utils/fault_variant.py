@@ -85,6 +85,7 @@ class Cell(Variant):
     """A column of the grid, which tries it once on each unit, kind of host or connection. It is never drawn.
 
     - `title`: the head of the column, and `place` its number from the left. `meaning` explains the title.
+      Baselines know the column by its `name`, and `campaign.json` and `--only` by its title.
     - `hits_unit`: it hits one unit, which the grid adds as the key `unit`.
     - `is_needed`: it is tried early, and a search cannot pass without it.
     - `is_mild`: attached hosts allow it without a request.

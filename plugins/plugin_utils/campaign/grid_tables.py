@@ -35,14 +35,18 @@ ROWS = {
     "playbook": "your playbooks, on the running site",
     "calls": "one kind of request from one service to another",
 }
-ROLES = "(active) is the host that gets the requests, or that its peers follow; (standby) is another one."
+ROLES = (
+    "(active) is the host that gets the requests, or the primary; (standby) is another one. "
+    "A row without either hits any host of the tier, or each in turn."
+)
 TIMES = "A time is the longest outage during the fault; a time after `then` is one after the fault had ended."
 CUT_SHORT = "≥: the outage lasted until the testbed ended the fault."
 FAILED_ONCE = (
-    "✗?: the cell failed once. `only after other faults` means that it passed on a freshly reset site."
+    "✗?: the cell failed once. `only after other faults` means that it failed after other cells had run, "
+    "but passed on a freshly reset site."
 )
 FAILURES = {
-    OUTAGE: "requests failed or were slow for longer than allowed",
+    OUTAGE: "too many requests failed or were slow. In a failed cell, that lasted longer than allowed",
     NOT_RESTARTED: "the unit crashed, and systemd did not start it again",
     SERVER_DOWN: "a unit was still down long after the fault had ended",
     NOT_WHOLE: "a unit runs, but lacks a port or a connection that it had before the fault",
@@ -191,6 +195,8 @@ def marks(grid: GridResults) -> Iterator[str]:
     for kind, meaning in FAILURES.items():
         if any(kind in cell.kinds for cell in grid.cells):
             yield f"{Kind(kind).short_words}: {meaning}."
+    if any(cell.changes for cell in grid.cells):
+        yield "changed: so many tasks of the playbooks reported a change, which fails no cell."
     if any(cell.id.row.role for cell in grid.cells):
         yield ROLES
     if any(cell.is_unreached for cell in grid.cells):

@@ -24,6 +24,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.c
     GridCell,
 )
 from ansible_collections.foundation.testbed.tests.support.simulated_grid import Simulation, space_of
+from ansible_collections.foundation.testbed.tests.support.simulated_site import site
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -86,6 +87,27 @@ def test_only_takes_a_former_name_with_a_warning(former, present):
     rolling_grid()
     assert space_of(only=[former]).selection == space_of(only=[present]).selection
     assert [len(former_name_warnings([name], space_of())) for name in (former, present)] == [1, 0]
+
+
+@pytest.mark.usefixtures("project")
+@pytest.mark.parametrize(
+    ("other_row", "verdict"), [("lb/haproxy (active)", "pass"), ("web/nginx (active)", "unknown")]
+)
+def test_a_selection_of_0_28_4_lacks_only_the_failed_cells_that_its_rows_cover(other_row, verdict):
+    space = space_of(only=["web"])
+    space.selection.cells = [("web/nginx", "crashed"), (other_row, "crashed")]
+    assert Simulation(space).summary.verdict == verdict
+
+
+@pytest.mark.usefixtures("project")
+@pytest.mark.parametrize(("name", "verdict"), [("data-loss", "pass"), ("lost", "pass"), ("stale", "fail")])
+def test_a_failure_is_accepted_by_its_name_in_files_or_by_its_stored_key(name, verdict):
+    cluster = site(accepted_failures=[{"failure": name, "fault": "process", "reason": "It is known."}])
+    grid = Simulation(
+        space_of(cluster, ["nginx", "paused"]),
+        changed=lambda said, _job: {"failures": {"lost": "Lost."}} if "paused" in said else {},
+    )
+    assert grid.summary.verdict == verdict
 
 
 class CrashedTwice(Column):

@@ -148,7 +148,7 @@ def test_such_a_failure_is_listed_if_the_time_runs_out():
     assert summary.verdict == "unknown" and "no time to repeat it" in words.terminal_text(summary, "f")
 
 
-@pytest.mark.parametrize("name", ["all-is-paid", "violated: all is paid"])
+@pytest.mark.parametrize("name", ["all-is-paid", "violated: all is paid", "check: all is paid"])
 def test_a_check_is_accepted_by_any_name_that_a_search_has_printed(name):
     tests = LoadAndPromises(accepted_failures=[ENTRY | {"failure": name}])
     campaign = SearchCampaign(space_of(cluster={"own_tests": {"etcd": tests}}), (1, 1))

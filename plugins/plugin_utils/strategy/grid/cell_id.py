@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What identifies a cell of the grid. Labels are written from these records, and never read. Pure."""
+"""What identifies a cell of the grid. Labels are written from these records. Pure."""
 
 from __future__ import annotations
 

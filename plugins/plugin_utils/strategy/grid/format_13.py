@@ -51,8 +51,13 @@ _ROWS = {
 
 def cell_id(table: str, row: str, column: str) -> CellId:
     """Return the cell that had these labels."""
-    match = _ROWS[table].fullmatch(row) if table in _ROWS else None
-    return CellId(Row(**match.groupdict("")) if match else Row(name=row), _fault_of(column))
+    return CellId(row_of(row, table), _fault_of(column))
+
+
+def row_of(label: str, table: str = "units") -> Row:
+    """Return the row that had a label in a table."""
+    match = _ROWS[table].fullmatch(label) if table in _ROWS else None
+    return Row(**match.groupdict("")) if match else Row(name=label)
 
 
 def _fault_of(column: str) -> str:

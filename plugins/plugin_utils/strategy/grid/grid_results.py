@@ -49,7 +49,7 @@ class CellResult(BaseModel):
     table: Table
     row: str
     column: str
-    """These two labels are for those who read the file. A column keeps the label of its first release."""
+    """The names of its row and its column, as `--only` takes them. A renamed column keeps its first one."""
     place: Count
     is_needed: bool
     state: CellState = CellState.NOT_TRIED

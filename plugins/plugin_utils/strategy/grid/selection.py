@@ -13,6 +13,7 @@ from pydantic import BaseModel, Field
 
 from ....module_utils.values import not_among
 from ....module_utils.words import listed
+from . import format_13
 from .cell_id import Row
 from .grid_results import MAX_CELLS, GridResults
 
@@ -71,7 +72,9 @@ class Selection(BaseModel):
         present = set()
         for cell in grid.cells:
             present |= {(cell.id.row.label, cell.column), (cell.id.row.whole.label, cell.column)}
-        return [cell for cell in self.cells if cell not in present]
+        missing = [cell for cell in self.cells if cell not in present]
+        # Releases up to 0.28.4 stored all failed cells, also those that `rows` and `columns` leave out.
+        return [(row, column) for row, column in missing if self.has(format_13.row_of(row), column)]
 
 
 def _covering_names(row: Row) -> set[str]:

@@ -95,7 +95,8 @@ class Accepting:
         slugs = [failure.slug]
         if failure.is_of_check:  # a user may have copied the `violated:` before its name too
             slugs.append(slug_of(failure.short_words))
-        named = (entry for entry in self._entries if slug_of(entry.failure) in slugs)
+        # An entry may also have the key that campaign.json stores, such as `lost` for `data-loss`.
+        named = (entry for entry in self._entries if Kind.read(entry.failure).slug in slugs)
         return [entry for entry in named if self._without(entry, plan) != plan]
 
     def _without(self, entry: AcceptedFailure, plan: FaultPlan) -> FaultPlan:
