@@ -39,7 +39,10 @@ ROLES = (
     "(active) is the host that gets the requests, or the primary; (standby) is another one. "
     "A row without either hits any host of the tier, or each in turn."
 )
-TIMES = "A time is the longest outage during the fault; a time after `then` is one after the fault had ended."
+TIMES = (
+    "A time is the longest outage during the fault, and a range spans several runs. "
+    "The time after `then` is an outage after the fault had ended."
+)
 CUT_SHORT = "≥: the outage lasted until the testbed ended the fault."
 FAILED_ONCE = (
     "✗?: the cell failed once. `only after other faults` means that it failed after other cells had run, "
@@ -196,7 +199,7 @@ def marks(grid: GridResults) -> Iterator[str]:
         if any(kind in cell.kinds for cell in grid.cells):
             yield f"{Kind(kind).short_words}: {meaning}."
     if any(cell.changes for cell in grid.cells):
-        yield "changed: so many tasks of the playbooks reported a change, which fails no cell."
+        yield "changed: the number of tasks that reported a change. That fails no cell."
     if any(cell.id.row.role for cell in grid.cells):
         yield ROLES
     if any(cell.is_unreached for cell in grid.cells):
