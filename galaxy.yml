@@ -1,7 +1,7 @@
 ---
 namespace: foundation
 name: testbed
-version: 0.28.4
+version: 0.29.0
 readme: README.md
 authors:
   - Foundation Testbed maintainers

@@ -1955,3 +1955,40 @@ releases:
     fragments:
       - 0.28.4.yml
     release_date: '2027-01-03'
+  0.29.0:
+    changes:
+      bugfixes:
+        - Beside a database as a load, ``longest_loss`` was accepted but had no effect
+          on ``acknowledged`` and ``set``. A stored run of ``set`` with that key can
+          now pass when it is judged again.
+        - '``testbed grid --only broken,ROW`` passed without trying any fault if no
+          failed cell was in that row, and the failed cells had roles. It is now refused,
+          as for other rows.'
+      deprecated_features:
+        - In ``testbed grid --only``, ``broken`` is now ``failed``, ``round`` is ``rolling
+          partition``, and ``bad boot`` is ``boot without network``. The old names
+          still work, with a warning.
+      minor_changes:
+        - A failed cell says what has failed, such as ``outage 7.3 s``, and a legend
+          explains the marks of each grid.
+        - Cells have *passed*, have *failed* or are *inconclusive*, and a void run
+          is *inconclusive*. The files keep their fields and values.
+        - Each cell in ``campaign.json`` has an ``id`` with its tier, unit, program,
+          role and fault. Grids are compared by that record, also with baselines of
+          earlier releases.
+        - The ``losses`` in ``results.json`` and the cells of a grid include the writes
+          that ``acknowledged`` or ``set`` has missed. Each loss names its ``check``,
+          and says whether it ``is_allowed``.
+        - The title of a finding is a sentence. Its line ``kind`` has the name for
+          ``accepted_failures``; the names of files and of JUnit's cases stay.
+        - '``longest_loss`` also applies to the check ``acknowledged`` and to the
+          workload ``set``. Duplicates, stale reads and all other anomalies still
+          fail.'
+        - '``make grid`` deploys the example site with its four mistakes, prints its
+          grid, and removes the twin.'
+      release_summary: The grid speaks an operator's words, and ``make grid`` shows
+        it on the example site.
+    fragments:
+      - grid-words.yml
+      - longest-loss.yml
+    release_date: '2027-01-03'
