@@ -3,6 +3,7 @@
 """A small site with one server of each kind of store, all with TLS and a password from a vault.
 
 Its shop is a named site of nginx, beside Debian's default page. HAProxy prefers `app1` to `app2`.
+Each database has a read-only replica on the next port. The servers close idle connections after a second.
 """
 
 from __future__ import annotations
@@ -59,6 +60,41 @@ listen shop
     default-server check inter 500ms fall 2 rise 2 on-marked-down shutdown-sessions
     server app1 {STORE}:8001
     server app2 {STORE}:8002 backup
+listen database
+    bind :3306
+    timeout server 10m
+    server mariadb {STORE}:3306
+"""
+REPLICAS = """
+set -e
+unit() {
+  printf '%s\\n' '[Service]' "User=$2" "ExecStart=$3" '[Install]' WantedBy=multi-user.target \\
+    > /etc/systemd/system/$1.service
+  systemctl enable --now $1
+}
+install -d -m 700 -o postgres /srv/standby
+runuser -u postgres -- pg_basebackup -D /srv/standby -R -c fast
+printf '%s\\n' port=5433 "listen_addresses='*'" > /srv/standby/postgresql.conf
+echo 'host all all all scram-sha-256' > /srv/standby/pg_hba.conf
+chown -R postgres /srv/standby
+unit standby postgres "$(echo /usr/lib/postgresql/*/bin/postgres) -D /srv/standby"
+
+mariadb-install-db --no-defaults --user=mysql --datadir=/srv/replica --skip-test-db
+unit replica mysql "/usr/sbin/mariadbd --no-defaults --datadir=/srv/replica --socket=/srv/replica/socket \\
+  --port=3307 --read-only --skip-name-resolve"
+timeout 60 sh -c 'until mariadb-admin -S /srv/replica/socket ping; do sleep 0.2; done'
+users="GRANT ALL ON app.* TO plain IDENTIFIED BY '$SECRET'; GRANT ALL ON *.* TO admin IDENTIFIED BY '$SECRET'"
+mariadb -e "$users"
+mariadb -S /srv/replica/socket -e "CREATE DATABASE app; $users"
+
+install -d -o redis /srv/redis
+printf '%s\\n' 'port 6381' 'dir /srv/redis' 'replicaof 127.0.0.1 6379' "masterauth $SECRET" \\
+  "requirepass $SECRET" > /srv/redis/replica.conf
+printf '%s\\n' 'port 26379' 'requirepass only-for-sentinel' "sentinel monitor main $ADDRESS 6379 2" \\
+  "sentinel auth-pass main $SECRET" > /srv/redis/sentinel.conf
+chown -R redis /srv/redis
+unit redis-replica redis "/usr/bin/redis-server /srv/redis/replica.conf"
+unit sentinel redis "/usr/bin/redis-server /srv/redis/sentinel.conf --sentinel"
 """
 PLAYBOOK = """
 - hosts: store
@@ -74,11 +110,12 @@ PLAYBOOK = """
         install -m 644 /etc/ssl/certs/ssl-cert-snakeoil.pem /etc/server.pem
         install -m 644 /etc/ssl/private/ssl-cert-snakeoil.key /etc/server.key
         cd /etc/postgresql/*/main
-        echo "listen_addresses = '*'" >> postgresql.conf
+        printf '%s\\n' "listen_addresses = '*'" 'idle_session_timeout = 1s' >> postgresql.conf
         echo 'hostssl all all all scram-sha-256' >> pg_hba.conf
-        printf '%s\\n' '[mysqld]' bind-address=0.0.0.0 skip-name-resolve ssl_cert=/etc/server.pem \\
-          ssl_key=/etc/server.key > /etc/mysql/mariadb.conf.d/90-site.cnf
+        printf '%s\\n' '[mysqld]' bind-address=0.0.0.0 max_connections=500 wait_timeout=1 \\
+          ssl_cert=/etc/server.pem ssl_key=/etc/server.key > /etc/mysql/mariadb.conf.d/90-site.cnf
         printf '%s\\n' 'bind 0.0.0.0' "requirepass $SECRET" 'tls-port 6380' 'tls-auth-clients no' \\
+          'timeout 1' "user limited on >$SECRET ~* +@read +@write" \\
           'tls-cert-file /etc/server.pem' 'tls-key-file /etc/server.key' >> /etc/redis/redis.conf
         printf '%s\\n' 'listeners.ssl.default = 5671' 'ssl_options.certfile = /etc/server.pem' \\
           'ssl_options.keyfile = /etc/server.key' > /etc/rabbitmq/rabbitmq.conf
@@ -94,6 +131,8 @@ PLAYBOOK = """
         rabbitmqctl set_permissions app '.*' '.*' '.*'
       args: {creates: /etc/server.pem}
       environment: {SECRET: "{{ store_password }}"}
+    - script: {cmd: replicas.sh, executable: bash, creates: /srv/redis/sentinel.conf}
+      environment: {SECRET: "{{ store_password }}", ADDRESS: "{{ ansible_host }}"}
 - hosts: front
   gather_facts: false
   tasks:
@@ -102,7 +141,7 @@ PLAYBOOK = """
     - copy:
         dest: /etc/nginx/conf.d/shop.conf
         content: |
-          server { listen 80; server_name shop.example.com;
+          server { listen 80; server_name shop.example.com; keepalive_timeout 1;
             location / { proxy_pass http://127.0.0.1:8080; } }
     - command: systemctl restart haproxy nginx
 """
@@ -119,6 +158,7 @@ def write_site(folder):
         "site.yml": PLAYBOOK,
         "app.py": APP,
         "haproxy.cfg": HAPROXY,
+        "replicas.sh": REPLICAS,
     }
     for name, text in files.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)

@@ -16,7 +16,7 @@ def create_place(check: bool, store: Store) -> dict[str, Any]:
     """Create the table, key or queue of a run, and show that it takes a write."""
     require_unlocked()
     try:
-        error = places.create(store, "first")
+        error = places.create(store)
     except MissingDriver as missing:
         return {"error": str(missing), "lacks_driver": True}
     if not error:

@@ -27,6 +27,7 @@ class HttpAnswer:
     def __init__(self, method: str, wanted: bytes = b"", keeps_connection: bool = False):
         self.status = 0
         self.size = 0
+        self.has_begun = False
         self.has_wanted_text = not wanted
         self._wanted = wanted
         self._keeps_connection = keeps_connection
@@ -51,6 +52,7 @@ class HttpAnswer:
         Raises EOFError if it was cut short, and ValueError if it is not HTTP.
         """
         self._unread += data
+        self.has_begun |= bool(data)
         self._is_closed = not data
         try:
             next(self._parser)

@@ -11,6 +11,7 @@ import ipaddress
 import os
 import socket
 import ssl
+import time
 from collections.abc import Mapping
 from typing import Any, Callable, Optional
 
@@ -25,6 +26,9 @@ Look = Callable[[HttpAnswer], object]
 ID_PLACEHOLDER = "$TESTBED_ID"
 PIECE_BYTES = 2**16
 NONBLOCKING_STREAM = socket.SOCK_STREAM | socket.SOCK_NONBLOCK
+CLOSED = (EOFError, ConnectionResetError, BrokenPipeError)
+CROSSING_S = 0.25
+"""A close that arrives this soon after a request was probably sent before the server had seen the request."""
 
 
 async def request_error(request: Request, testbed_id: str, timeout_s: float) -> str:
@@ -43,7 +47,7 @@ def error_words(error: BaseException, timeout_s: float) -> str:
     """Return why a request got no whole answer. Pure."""
     if isinstance(error, asyncio.TimeoutError):
         return f"no answer within {timeout_s:g} s"
-    if isinstance(error, (EOFError, ConnectionResetError, BrokenPipeError)):
+    if isinstance(error, CLOSED):
         return "the connection was closed before the end of the answer"
     if isinstance(error, (ssl.SSLError, socket.gaierror)):
         return str(error)
@@ -75,6 +79,11 @@ def with_id(request: Request, testbed_id: str) -> Request:
     headers = {name: value.replace(ID_PLACEHOLDER, testbed_id) for name, value in request["headers"].items()}
     texts = {key: request[key].replace(ID_PLACEHOLDER, testbed_id) for key in ("path", "body")}
     return {**request, **texts, "headers": headers}
+
+
+def only_reads(request: Request) -> bool:
+    """Return whether a request changes nothing, so that a server may get it twice. Pure."""
+    return request["method"] in ("GET", "HEAD") and not request.get("with_id")
 
 
 def message_of(request: Request, keeps_connection: bool = False) -> bytes:
@@ -150,7 +159,12 @@ class HttpChannel:
         return bool(self._streams and (self._streams[0].at_eof() or self._streams[1].is_closing()))
 
     async def send(self, testbed_id: str, timeout_s: float) -> str:
-        """Send one request, and read the whole answer; returns what went wrong, or nothing."""
+        """Send one request, and read the whole answer; returns what went wrong, or nothing.
+
+        A read that meets the close of its idle connection goes to a new one, as in any browser.
+        """
+        was_idle = self._streams is not None
+        began_s = time.monotonic()
         is_kept = self._connect_timeout_s is not None
         answer = _new_answer(self._request, is_kept)
         message = message_of(with_id(self._request, testbed_id), is_kept)
@@ -161,6 +175,10 @@ class HttpChannel:
             limit_s = timeout_s
             await asyncio.wait_for(self._exchange(message, answer), limit_s)
         except (asyncio.TimeoutError, OSError, EOFError, ValueError) as error:
+            was_ignored = was_idle and isinstance(error, CLOSED) and not answer.has_begun
+            if was_ignored and time.monotonic() - began_s < CROSSING_S and only_reads(self._request):
+                self.close()
+                return await self.send(testbed_id, timeout_s)
             return error_words(error, limit_s)
         if answer.ends_connection:
             self.close()

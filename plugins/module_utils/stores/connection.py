@@ -7,12 +7,13 @@ from __future__ import annotations
 import contextlib
 import importlib
 import os
+import random
 import select
 import socket
 import threading
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Mapping
-from typing import Any
+from typing import Any, Callable
 
 from ..linux.keepalive import probe_every_second
 from ..load.client_variables import variable, without_values
@@ -40,11 +41,19 @@ class MissingDriver(RuntimeError):
     """This host lacks the library for a store."""
 
 
+class ReadOnlyHost(ConnectionError):
+    """A host has taken the login, but it is a replica."""
+
+    def __init__(self, host: str):
+        super().__init__(f"{host} is read-only")
+
+
 class StoreConnection(ABC):
     """A logged-in connection whose methods block, and raise the driver's own errors.
 
-    A subclass connects to one host in its constructor, and calls `watch` as soon as it has a socket. Not
-    every driver can wait for an answer with a timeout, so `within` ends a wait by shutting that socket down.
+    A subclass connects to one host in its constructor, and raises an error if that host is a replica. It
+    calls `watch` as soon as it has a socket. Not every driver can wait for an answer with a timeout, so
+    `within` ends a wait by shutting that socket down.
     """
 
     _socket: socket.socket
@@ -53,6 +62,7 @@ class StoreConnection(ABC):
     def __init__(self, store: Store, host: str, port: int, timeout_s: float):
         self.store = store
         self.place: str = store["place"]
+        self.host = host
         self._host_number = 0
 
     @classmethod
@@ -61,6 +71,8 @@ class StoreConnection(ABC):
         hosts = store["hosts"]
         first = _FIRST_HOST.get(repr(hosts), 0)
         numbers = [(first + step) % len(hosts) for step in range(len(hosts))]
+        if store["options"].get("load_balance_hosts") == "random":
+            random.shuffle(numbers)
         for number in numbers[:-1]:
             with contextlib.suppress(Exception):
                 return cls._open_at(store, number, timeout_s)
@@ -118,6 +130,16 @@ class StoreConnection(ABC):
         finally:
             timer.cancel()
 
+    @contextlib.contextmanager
+    def ending_login(self, seconds: float) -> Iterator[None]:
+        """Give the last steps of a constructor some time, and close the connection if they fail."""
+        try:
+            with self.within(seconds):
+                yield
+        except Exception:
+            self.close()
+            raise
+
     def close(self) -> None:
         """Log out if that is quick, and close the connection."""
         with contextlib.suppress(Exception), self.within(CLOSING_S):
@@ -127,6 +149,10 @@ class StoreConnection(ABC):
     @abstractmethod
     def log_out(self) -> None:
         """Close the driver's connection."""
+
+    @abstractmethod
+    def ping(self) -> None:
+        """Wait for any answer of the server, and change nothing."""
 
     @abstractmethod
     def create(self) -> None:
@@ -143,6 +169,17 @@ class StoreConnection(ABC):
     @abstractmethod
     def remove(self) -> None:
         """Remove the place, if it exists."""
+
+    def count_waiting_writes(self, seconds: float) -> int:
+        """Return how many sessions of the server have been writing to the place for some seconds.
+
+        Only a server that lets few clients in needs to count them.
+        """
+        return 0
+
+    def describe_eviction(self) -> str:
+        """Return a clause on the values that the server has removed to free memory; empty if it has not."""
+        return ""
 
 
 def driver_of(store: Store) -> type[StoreConnection]:
@@ -170,9 +207,29 @@ def connected(store: Store, timeout_s: float, work_s: float) -> Iterator[StoreCo
             raise
 
 
-def password_of(store: Store) -> str:
-    """Return the password of a store's login, which may be empty; raises LookupError."""
-    return variable(store["password_variable"]) if store["password_variable"] else ""
+def on_any_host(
+    store: Store, timeout_s: float, work_s: float, work: Callable[[StoreConnection], None]
+) -> None:
+    """Do some work that can be repeated, on one host after the other; raises the last error.
+
+    A host may take the login and refuse the work, as a member without a majority does.
+    """
+    for hosts_left in reversed(range(len(store["hosts"]))):
+        has_logged_in = False
+        try:
+            with connected(store, timeout_s, work_s) as connection:
+                has_logged_in = True
+                work(connection)
+        except Exception:
+            if not (has_logged_in and hosts_left):  # a failed login has tried every host
+                raise
+        else:
+            return
+
+
+def password_of(store: Store, key: str = "password_variable") -> str:
+    """Return a password of a store, which may be empty; raises LookupError."""
+    return variable(store[key]) if store.get(key) else ""
 
 
 def tls_settings(store: Store, host: str) -> dict[str, Any]:

@@ -6,12 +6,12 @@ from __future__ import annotations
 
 import fcntl
 import os
+import secrets
 from collections.abc import Iterator
-from typing import Optional
 
 from ..linux.files import read_json, write_json
 from ..paths import STORE_PLACES
-from .connection import MissingDriver, Store, connected, error_words
+from .connection import MissingDriver, Store, StoreConnection, error_words, on_any_host
 
 CONNECT_S = 2.0
 WORK_S = 10.0
@@ -28,14 +28,16 @@ def note(store: Store) -> None:
         os.close(folder)
 
 
-def create(store: Store, first_value: Optional[str] = None) -> str:
-    """Create a place, and write any value to it; returns the error, if any. Raises MissingDriver."""
+def create(store: Store) -> str:
+    """Create a place, and show that it takes a write; returns the error, if any. Raises MissingDriver."""
+
+    def create_and_write(connection: StoreConnection) -> None:
+        note(store)
+        connection.create()
+        connection.write(f"first-{secrets.token_hex(8)}")  # an earlier try may have written its value
+
     try:
-        with connected(store, CONNECT_S, WORK_S) as connection:
-            note(store)
-            connection.create()
-            if first_value:
-                connection.write(first_value)
+        on_any_host(store, CONNECT_S, WORK_S, create_and_write)
     except MissingDriver:
         raise
     except Exception as error:
@@ -49,8 +51,7 @@ def remove(store: Store) -> str:
     if not noted.exists():
         return ""
     try:
-        with connected(store, CONNECT_S, WORK_S) as connection:
-            connection.remove()
+        on_any_host(store, CONNECT_S, WORK_S, lambda connection: connection.remove())
     except Exception as error:
         return error_words(error)
     noted.unlink()

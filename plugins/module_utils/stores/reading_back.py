@@ -5,6 +5,9 @@
 A replica may lag, and a deposed primary still has writes that are doomed. So a read counts only on a
 connection that has just written a marker, and only if it returns that marker. If acknowledged values are
 missing, they are read again until two reads in a row miss the same ones.
+
+A store may also remove values by its own settings. The result then says so, and the judge decides which of
+the missing values that explains.
 """
 
 from __future__ import annotations
@@ -15,7 +18,7 @@ import secrets
 import time
 from collections.abc import Iterable, Sequence
 from pathlib import Path
-from typing import Any, Optional
+from typing import Any, NamedTuple, Optional
 
 from ..load.recorder import FIELDS
 from .connection import Store, connected, error_words
@@ -29,6 +32,14 @@ MAX_READS = 10
 Ranges = dict[str, list[list[int]]]
 """For the prefix of each generator, the first and the last number of each stretch of values."""
 _VALUE = re.compile(r"([0-9a-f]{8})-([0-9]{1,12})", re.ASCII)
+EXPIRY = "messages vanished between two reads, as under a policy with message-ttl or max-length"
+
+
+class Read(NamedTuple):
+    """The values of a place, and what the server says about evictions."""
+
+    values: set[str]
+    eviction: str
 
 
 def acknowledged_values(folder: Path, generators: Sequence[str]) -> set[str]:
@@ -42,34 +53,41 @@ def acknowledged_values(folder: Path, generators: Sequence[str]) -> set[str]:
     return values
 
 
-def read_once(store: Store) -> set[str]:
-    """Return all values of a place; raises the driver's errors, or LookupError if the marker is missing."""
+def read_once(store: Store, acknowledged: set[str]) -> Read:
+    """Read all values of a place; raises the driver's errors, or LookupError if the marker is missing."""
     marker = f"marker-{secrets.token_hex(8)}"
     with connected(store, CONNECT_S, READ_S) as connection:
         connection.create()  # if the place itself was lost, so were its values
         connection.write(marker)
         values = set(connection.read())
+        eviction = "" if acknowledged <= values else connection.describe_eviction()
     if marker not in values:
         raise LookupError("the store did not return a marker that it had just acknowledged")
-    return values
+    return Read(values, eviction)
 
 
 def read_back(store: Store, acknowledged: set[str], patience_s: float) -> dict[str, Any]:
-    """Return the values that were `found`, or else the `error` of the last try."""
+    """Return the values that were `found`, and why the store `drops` some; or else the last `error`."""
     deadline_s = time.monotonic() + patience_s
-    missing: Optional[set[str]] = None
+    earlier: Optional[set[str]] = None
     reads = 0
     while reads < MAX_READS:
         try:
-            values = read_once(store)
+            values, eviction = read_once(store, acknowledged)
         except Exception as error:
             if time.monotonic() >= deadline_s:
                 return {"error": error_words(error)}
             time.sleep(RETRY_S)
             continue
-        if acknowledged <= values or acknowledged - values == missing:
+        if acknowledged <= values:
             return {"found": as_ranges(values)}
-        missing = acknowledged - values
+        if earlier is not None:
+            # AMQP cannot show a queue's policy. But all faults are over, so nothing else removes messages.
+            if store["kind"] == "amqp" and earlier - values:
+                return {"found": as_ranges(earlier | values), "drops": EXPIRY}
+            if acknowledged - values == acknowledged - earlier:
+                return {"found": as_ranges(values), "drops": eviction}
+        earlier = values
         reads += 1
         time.sleep(AGAIN_S)
     return {"error": f"each of {MAX_READS} reads missed other values"}

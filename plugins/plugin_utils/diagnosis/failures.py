@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from ...module_utils.words import counted
+from ..judge.evictions import eviction_hint
 from ..records.judgement import (
     LOAD_FAILS,
     LOST_WRITES,
@@ -135,6 +136,11 @@ def _of_lost_writes(scene: Scene) -> Diagnosis | None:
     elif fault and start_s <= loss.from_s and loss.to_s <= end_s:
         when = f"from {loss.from_s - start_s:.1f} to {loss.to_s - start_s:.1f} s after the fault began"
     why = [f"{counted(loss.count, 'write')} acknowledged {when} {'is' if loss.count == 1 else 'are'} gone."]
+    for part in scene.plan.load:
+        for read in scene.records.reads:
+            is_of_loss = part.name == loss.load and read.generators[:1] == [part.generator]
+            if is_of_loss and (hint := eviction_hint(part, read, scene.records.operations)):
+                why.append(hint)
     takeover = scene.records.maps.takeover if scene.records.maps else None
     if takeover and takeover.host:
         why.append(f"{scene.names(takeover.host)} took over after {takeover.after_s:.0f} s.")

@@ -92,8 +92,9 @@ def _read(run: Run, hosts: Hosts, group: Sequence[PlannedLoad], wait_s: float | 
     answer = hosts.by_name[group[0].host].ask("read_back", question)
     if error := problem_of(answer) or answer.get("error"):
         return ReadBack(**head, error=printable(error, 300))
+    drops = printable(answer.get("drops") or "", 300)
     try:
-        return ReadBack.model_validate({**head, "found": answer.get("found")})
+        return ReadBack.model_validate({**head, "found": answer.get("found"), "drops": drops})
     except ValidationError:
         return ReadBack(**head, error="the answer has an unexpected structure")
 

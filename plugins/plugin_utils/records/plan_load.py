@@ -78,6 +78,11 @@ class PlannedStore(Strict):
         scheme = f"{self.kind}+sentinel" if self.master else self.kind
         return "/".join(filter(None, [f"{scheme}://{hosts}", self.master, self.database]))
 
+    @property
+    def queue_type(self) -> str:
+        """The type that a broker's queue is declared with; empty if the broker chooses it."""
+        return str(self.queue_arguments.get("x-queue-type", ""))
+
 
 class PlannedLoad(Strict):
     """What one generator does."""

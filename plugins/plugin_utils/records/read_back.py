@@ -34,6 +34,8 @@ class ReadBack(BaseModel):
     at_s: float
     """When the read began; a write that was acknowledged later need not be in it."""
     found: Stretches = {}
+    drops: str = ""
+    """What shows that the store removes old values by its own settings."""
     error: str = ""
     left_behind: str = ""
     """Why the place was not removed."""

@@ -21,6 +21,7 @@ MAX_ALTERNATIVES = 3
 USUAL_PORTS = {"http": 80, "https": 443}
 WITHOUT_LOGIN = {"postgresql": "/DATABASE", "mysql": "/DATABASE", "amqp": "", "redis": ""}
 """For each store, the rest of a URL that the user must fill in."""
+CLASSIC_QUEUES = "write classic if your application uses such queues; RabbitMQ 4 does not replicate them"
 HostName = Annotated[str, Field(pattern=r"^[a-z0-9.-]{0,253}$")]
 
 
@@ -169,7 +170,10 @@ def _written(candidate: Candidate) -> str:
     if candidate.is_http:
         return http_load(candidate.url(), candidate.name)
     user = "" if candidate.probe.protocol == "redis" else "USER"
-    return candidate.url(f"{user}:{{{{ PASSWORD_VARIABLE }}}}@" if candidate.probe.needs_login else "")
+    url = candidate.url(f"{user}:{{{{ PASSWORD_VARIABLE }}}}@" if candidate.probe.needs_login else "")
+    if candidate.probe.protocol == "amqp":
+        return f'{{url: "{url}", queue_arguments: {{x-queue-type: quorum}}}} # {CLASSIC_QUEUES}'
+    return url
 
 
 def as_load(candidate: Candidate) -> dict[str, Any]:

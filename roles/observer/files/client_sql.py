@@ -7,6 +7,7 @@ from __future__ import annotations
 import math
 import socket
 import ssl
+import struct
 from typing import Any
 
 from ....plugins.module_utils.load.placeholders import PLACEHOLDER
@@ -15,6 +16,8 @@ from .client_tls import Tls, tls_of
 
 # Serialization failure and deadlock in PostgreSQL; changed row and deadlock in MySQL.
 CONFLICTS = ("40001", "40P01", 1020, 1213)
+RESET_ON_CLOSE = struct.pack("ii", 1, 0)
+USUAL_CLOSE = struct.pack("ii", 0, 0)
 
 
 class NoTls(ConnectionError):
@@ -49,14 +52,19 @@ def connect_to_mysql(login: Data, tls: Tls | None, timeout_s: float) -> Any:
 
     timeouts = dict.fromkeys(("connect_timeout", "read_timeout", "write_timeout"), timeout_s)
     options = {**login, **timeouts, "client_flag": pymysql.constants.CLIENT.FOUND_ROWS}
-    if not tls:
-        return pymysql.connect(**options)
-    options["host"] = tls.server_name or login["host"]
-    connection = pymysql.connect(**options, ssl=tls.context, defer_connect=True)
+    if tls:
+        options |= {"host": tls.server_name or login["host"], "ssl": tls.context}
+    connection = pymysql.connect(**options, defer_connect=True)
     plain = socket.create_connection((login["host"], login["port"]), timeout_s)
     plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    # A paused server later finds the logins that have timed out, and blocks an address after 100 broken
+    # handshakes. It does not count a connection that was reset, as that no longer has an address.
+    plain.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, RESET_ON_CLOSE)
     connection.connect(plain)
-    if not connection.server_capabilities & pymysql.constants.CLIENT.SSL:  # older libraries go on without
+    connection._sock.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, USUAL_CLOSE)
+    if (
+        tls and not connection.server_capabilities & pymysql.constants.CLIENT.SSL
+    ):  # older libraries go on without
         connection.close()
         raise NoTls("the server does not offer TLS")
     return connection

@@ -22,17 +22,17 @@ class Connection(StoreConnection):
         }
         self._connection = connect_to_broker({**login, **tls_settings(store, host)}, host, port, timeout_s)
         self.watch(self._connection._impl._transport._sock.fileno())
-        try:
-            with self.within(timeout_s):
-                self._channel = self._connection.channel()
-                self._channel.confirm_delivery()
-        except Exception:
-            self.close()
-            raise
+        with self.ending_login(timeout_s):
+            self._channel = self._connection.channel()
+            self._channel.confirm_delivery()
 
     def log_out(self) -> None:
         """Close the connection."""
         self._connection.close()
+
+    def ping(self) -> None:
+        """Set the prefetch limit to what it is."""
+        self._channel.basic_qos()
 
     def create(self) -> None:
         """Declare the queue."""

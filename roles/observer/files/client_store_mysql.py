@@ -7,7 +7,13 @@ from __future__ import annotations
 import pymysql
 from pymysql.constants import ER
 
-from ....plugins.module_utils.stores.connection import Store, StoreConnection, password_of, tls_settings
+from ....plugins.module_utils.stores.connection import (
+    ReadOnlyHost,
+    Store,
+    StoreConnection,
+    password_of,
+    tls_settings,
+)
 from .client_sql import NoTls, connect_to_mysql
 from .client_tls import tls_of
 
@@ -38,10 +44,26 @@ class Connection(StoreConnection):
         self._connection._read_timeout = None
         self._cursor = self._connection.cursor()
         self.watch(self._connection._sock.fileno())
+        self._has_written = False
+        with self.ending_login(timeout_s):
+            self._require_primary()
+
+    def _require_primary(self) -> None:
+        """Raise an error on a replica, as `read_only` does not keep an administrator from writing there.
+
+        A proxy that splits reads from writes sends a locking read to the writer.
+        """
+        self._cursor.execute("SELECT @@global.read_only FOR UPDATE")
+        if self._cursor.fetchone()[0] not in (0, "0", "OFF"):
+            raise ReadOnlyHost(self.host)
 
     def log_out(self) -> None:
         """Close the driver's connection."""
         self._connection.close()
+
+    def ping(self) -> None:
+        """Send the protocol's own ping."""
+        self._connection.ping(reconnect=False)
 
     def create(self) -> None:
         """Create the table."""
@@ -49,6 +71,9 @@ class Connection(StoreConnection):
 
     def write(self, value: str) -> None:
         """Insert a row. If a failover has lost the table, this write fails, and the next one finds it."""
+        if self._has_written:  # a switchover may have made the host a replica since then
+            self._require_primary()
+        self._has_written = True
         try:
             self._cursor.execute(f"INSERT INTO {self.place} VALUES (%s)", [value])
         except pymysql.err.ProgrammingError as error:
@@ -56,8 +81,16 @@ class Connection(StoreConnection):
                 self.create()
             raise
 
+    def count_waiting_writes(self, seconds: float) -> int:
+        """Count the sessions that have been inserting into the table for some seconds."""
+        self._cursor.execute(
+            "SELECT count(*) FROM information_schema.processlist WHERE info LIKE %s AND time >= %s",
+            [f"INSERT INTO {self.place} %", seconds],
+        )
+        return int(self._cursor.fetchone()[0])
+
     def read(self) -> list[str]:
-        """Return all rows. A proxy that splits reads from writes sends a locking read to the writer."""
+        """Return all rows, as the writer has them."""
         self._cursor.execute(f"SELECT id FROM {self.place} FOR UPDATE")
         return [value for (value,) in self._cursor.fetchall()]
 

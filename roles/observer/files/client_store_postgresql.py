@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""PostgreSQL as the load. libpq gets all hosts and parameters of the URL, and chooses among them itself."""
+"""PostgreSQL as the load."""
 
 from __future__ import annotations
 
@@ -9,8 +9,17 @@ import math
 import psycopg2
 import psycopg2.errors
 
-from ....plugins.module_utils.stores.connection import Store, StoreConnection, password_of, tls_settings
+from ....plugins.module_utils.stores.connection import (
+    ReadOnlyHost,
+    Store,
+    StoreConnection,
+    password_of,
+    tls_settings,
+)
 from .client_tls import tls_of
+
+ON_PRIMARY = "/*NO LOAD BALANCE*/"
+"""Keeps Pgpool from sending a query to a standby."""
 
 
 class Connection(StoreConnection):
@@ -19,8 +28,8 @@ class Connection(StoreConnection):
     def __init__(self, store: Store, host: str, port: int, timeout_s: float):
         super().__init__(store, host, port, timeout_s)
         login = {
-            "host": ",".join(name for name, _port in store["hosts"]),
-            "port": ",".join(str(number) for _name, number in store["hosts"]),
+            "host": host,
+            "port": port,
             "user": store["user"],
             "password": password_of(store),
             "dbname": store["database"],
@@ -30,20 +39,29 @@ class Connection(StoreConnection):
         if tls := tls_of(tls_settings(store, host)):
             login |= {"sslrootcert": tls.ca, "sslcert": tls.certificate, "sslkey": tls.key}
         given = {name: value for name, value in login.items() if value}
-        self._connection = psycopg2.connect(**{**given, **store["options"]})
+        # `open` chooses among the hosts, and libpq knows this parameter only from version 16 on.
+        options = {name: value for name, value in store["options"].items() if name != "load_balance_hosts"}
+        self._connection = psycopg2.connect(**{**given, **options})
         self._connection.autocommit = True
         self._cursor = self._connection.cursor()
         self.watch(self._connection.fileno())
+        if len(store["hosts"]) > 1 and options.get("target_session_attrs") not in ("read-write", "primary"):
+            with self.ending_login(timeout_s):
+                if self._is_read_only():
+                    raise ReadOnlyHost(host)
 
-    @classmethod
-    def open(cls, store: Store, timeout_s: float) -> StoreConnection:
-        """Connect as libpq does: always starting with the first host."""
-        host, port = store["hosts"][0]
-        return cls(store, host, port, timeout_s)
+    def _is_read_only(self) -> bool:
+        """Ask the server itself. What a pooler reports at the login may date from before a failover."""
+        self._cursor.execute(f"{ON_PRIMARY} SHOW transaction_read_only")
+        return bool(self._cursor.fetchone()[0] == "on")
 
     def log_out(self) -> None:
         """Close the driver's connection."""
         self._connection.close()
+
+    def ping(self) -> None:
+        """Ask for a setting."""
+        self._is_read_only()
 
     def create(self) -> None:
         """Create the table."""
@@ -56,6 +74,15 @@ class Connection(StoreConnection):
         except psycopg2.errors.UndefinedTable:
             self.create()
             raise
+
+    def count_waiting_writes(self, seconds: float) -> int:
+        """Count the sessions that have been inserting into the table for some seconds."""
+        self._cursor.execute(
+            f"{ON_PRIMARY} SELECT count(*) FROM pg_stat_activity WHERE state = 'active' AND query LIKE %s"
+            " AND query_start < now() - %s * interval '1 second'",
+            [f"INSERT INTO {self.place} %", seconds],
+        )
+        return int(self._cursor.fetchone()[0])
 
     def read(self) -> list[str]:
         """Return all rows."""

@@ -5,6 +5,8 @@
 from __future__ import annotations
 
 import contextlib
+import re
+from typing import Any
 
 import hiredis
 
@@ -23,13 +25,16 @@ def _log_in(session: Session, store: Store) -> None:
 
 
 def _ask_sentinel(store: Store, host: str, port: int, timeout_s: float) -> tuple[str, int]:
-    """Return the address of the master. A Sentinel gets the login only if it asks for one."""
+    """Return the address of the master. A Sentinel gets a login only if it asks for one."""
     question = ["SENTINEL", "get-master-addr-by-name", store["master"]]
     with contextlib.closing(_session(store, host, port, timeout_s)) as sentinel:
         try:
             answer = sentinel.ask(question)
         except Failed:
-            _log_in(sentinel, store)
+            if own_password := password_of(store, "sentinel_password_variable"):
+                sentinel.ask(["AUTH", own_password])
+            else:
+                _log_in(sentinel, store)
             answer = sentinel.ask(question)
     if not answer:
         raise LookupError(f"the Sentinel at {host} knows no master called {store['master']}")
@@ -44,20 +49,31 @@ class Connection(StoreConnection):
         if store["master"]:
             host, port = _ask_sentinel(store, host, port, timeout_s)
         self._session = _session(store, host, port, timeout_s)
-        try:
-            _log_in(self._session, store)
-            if store["database"]:
-                self._session.ask(["SELECT", store["database"]])
-            self._session.ask(["PING"])  # the kernel accepts connections for a server that is paused
-        except (Failed, OSError, hiredis.ReplyError):
-            self._session.close()
-            raise
         self._session.socket.settimeout(None)
         self.watch(self._session.socket.fileno())
+        with self.ending_login(timeout_s):
+            _log_in(self._session, store)
+            if int(store["database"] or 0):  # many users may not select any database, not even the first
+                self._session.ask(["SELECT", store["database"]])
+            # A replica refuses this write, which changes nothing.
+            self._ask_if_permitted(["SREM", self.place, "no value of the testbed"])
+
+    def _ask_if_permitted(self, command: list[str]) -> Any:
+        """Return the answer to a command; None if the user may not send it."""
+        try:
+            return self._session.ask(command)
+        except hiredis.ReplyError as error:
+            if str(error).startswith("NOPERM"):
+                return None
+            raise
 
     def log_out(self) -> None:
         """Close the connection."""
         self._session.close()
+
+    def ping(self) -> None:
+        """Send a ping; a refusal is an answer too."""
+        self._ask_if_permitted(["PING"])
 
     def create(self) -> None:
         """Do nothing: the first member creates the set."""
@@ -69,6 +85,20 @@ class Connection(StoreConnection):
     def read(self) -> list[str]:
         """Return all members."""
         return [member.decode(errors="replace") for member in self._session.ask(["SMEMBERS", self.place])]
+
+    def describe_eviction(self) -> str:
+        """Name the evictions since the server's start, if its policy can hit keys that never expire."""
+        try:
+            report = self._session.ask(["INFO"]).decode(errors="replace")
+        except hiredis.ReplyError:  # for example, the user may not ask
+            return ""
+        policy = re.search(r"^maxmemory_policy:(allkeys-\w+)", report, re.MULTILINE)
+        evicted = re.search(r"^evicted_keys:([1-9]\d*)", report, re.MULTILINE)
+        if not (policy and evicted):
+            return ""
+        return (
+            f"Redis is full, and evicts keys by its maxmemory-policy {policy[1]} (evicted_keys: {evicted[1]})"
+        )
 
     def remove(self) -> None:
         """Delete the set."""

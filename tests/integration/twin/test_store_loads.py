@@ -1,12 +1,13 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""On real servers, a load finds one lost write of each kind of store, and sessions that hang.
+"""On real servers, a load finds lost writes and sessions that hang, and causes no failure itself.
 
 A lab stands in for the original hosts, which must see no packet of it.
 """
 
 from __future__ import annotations
 
+import contextlib
 import gzip
 import json
 import socket
@@ -14,7 +15,9 @@ import socket
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Doubt
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Results
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import read_run
 from ansible_collections.foundation.testbed.tests.support.store_site import (
     FRONT,
     PASSWORD,
@@ -55,6 +58,20 @@ TAKES_ONE = {
 SHOP = f"http://{FRONT}:8080/"
 PAUSE = {"type": "process", "action": "pause", "unit": "app1", "nodes": ["store1"], "at": "2s", "for": "9s"}
 
+REPLICA_FIRST = {
+    "postgresql": f"postgresql://{LOGIN}@{STORE}:5433,{STORE}/app",
+    "mysql": f"mysql://plain:{{{{ store_password }}}}@{STORE}:3307,{STORE}/app",
+    "admin": f"mysql://admin:{{{{ store_password }}}}@{STORE}:3307,{STORE}/app",
+    "redis": f"redis://:{PASSWORD}@{STORE}:6381,{STORE}/2",
+}
+PAGE = {"url": f"http://{FRONT}/", "headers": {"Host": "shop.example.com"}, "connections": "both"}
+EVERY_PROTOCOL = {
+    **STORES,
+    "balanced": f"mysql://plain:{{{{ store_password }}}}@{FRONT}/app",
+    "page": PAGE,
+    "order": {**PAGE, "method": "POST", "body": "one", "rate": 20},
+}
+
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
@@ -82,20 +99,43 @@ def run(site, keys, *conditions, status=0, duration="6s", **more):
     (site / "scenarios/own.yml").write_text(json.dumps(scenario))
     output = call(site, "run", "own", status=status)
     assert PASSWORD not in output
-    return Results.read(site / "runs/latest") if status in (0, 10) else None
+    return Results.read(site / "runs/latest") if status in (0, 10, 11) else None
 
 
 def failed_rules(results):
     return [judgement.rule for judgement in results.judgements if judgement.verdict == "fail"]
 
 
+def doubts_of(results, rule):
+    return [judgement.doubt for judgement in results.judgements if judgement.rule == rule and judgement.doubt]
+
+
 def action(name):
     return {"type": "action", "name": name, "nodes": ["store1"], "at": "3s", "for": "1s"}
 
 
+def pause(unit, length):
+    return {**PAUSE, "unit": unit, "for": length}
+
+
+@contextlib.contextmanager
+def changed(site, command, undo):
+    call(site, "ssh", "store1", command)
+    try:
+        yield
+    finally:
+        call(site, "ssh", "store1", undo)
+
+
+def errors_of(site):
+    """Return the errors of the requests in the last run."""
+    operations = read_run(site / "runs/latest").operations
+    return [operation.error for operation in operations if operation.error]
+
+
 def test_the_first_up_proposes_the_named_site_and_not_the_default_page(site):
     load = proposed(site)["load"]
-    assert load == {"url": f"http://{FRONT}/", "headers": {"Host": "shop.example.com"}, "connections": "both"}
+    assert load == PAGE
     assert run(site, {"load": load}).load.ok > 250
 
 
@@ -169,3 +209,89 @@ def test_acknowledged_finds_an_order_over_http_that_was_lost_beside_a_page(site)
     }
     assert run(site, keys).verdict == "pass"
     assert failed_rules(run(site, keys, action("steal"), status=10)) == ["named_checks"]
+
+
+def test_a_replica_in_first_place_fails_no_request_and_gets_no_write_even_from_an_administrator(site):
+    results = run(site, {"loads": REPLICA_FIRST})
+    assert (errors_of(site), results.losses) == ([], [])
+    reads = json.loads((site / "runs/latest/read_back.json").read_text())
+    assert [read.get("left_behind") for read in reads] == [None] * 4
+    counter = "mariadb -S /srv/replica/socket -Ne \"SHOW GLOBAL STATUS LIKE 'Com_insert'\""
+    assert call(site, "ssh", "store1", counter).split()[-1] == "0"
+
+
+def test_an_administrator_has_an_outage_and_loses_nothing_while_the_primary_is_read_only(site):
+    demote = {
+        "command": "mariadb -e 'SET GLOBAL read_only = 1'",
+        "undo": "mariadb -e 'SET GLOBAL read_only = 0'",
+    }
+    keys = {"load": REPLICA_FIRST["admin"], "actions": {"demote": demote}}
+    results = run(site, keys, {**action("demote"), "for": "4s"}, duration="12s")
+    lengths_s = {outage.load: outage.length_s for outage in results.outages}
+    assert lengths_s == dict.fromkeys(["new connections", "kept connections"], pytest.approx(4, abs=1.5))
+    assert results.losses == []
+
+
+def test_a_paused_standby_in_first_place_is_no_outage(site):
+    results = run(site, {"load": REPLICA_FIRST["postgresql"]}, pause("standby", "6s"), duration="12s")
+    assert results.outages == []
+
+
+def test_urls_with_a_random_host_a_limited_user_and_a_password_of_sentinel_work(site):
+    loads = {
+        "random": f"{REPLICA_FIRST['postgresql']}?load_balance_hosts=random",
+        "limited": f"redis://limited:{{{{ store_password }}}}@{STORE}/0",
+        "sentinel": {
+            "url": f"redis+sentinel://:{{{{ store_password }}}}@{STORE}/main",
+            "sentinel_password": "only-for-sentinel",
+        },
+    }
+    run(site, {"loads": loads})
+    assert errors_of(site) == []
+
+
+def test_writes_that_wait_for_a_synchronous_standby_leave_room_for_other_clients(site):
+    setting = f'{PSQL} "ALTER SYSTEM SET synchronous_standby_names = {{}}" -c "SELECT pg_reload_conf()"'
+    full = "SELECT count(*) FROM pg_stat_activity WHERE usename = 'app' HAVING count(*) > 50"
+    check = {"sql": full, "in": "store1", "user": "app", "password": "{{ store_password }}"}
+    keys = {"load": STORES["postgresql"], "always": {"room": check}}
+    with changed(site, setting.format("'*'"), setting.format("''")):
+        results = run(site, keys, pause("standby", "40s"), duration="50s")
+    assert max(outage.length_s for outage in results.outages) == pytest.approx(40, abs=3)
+    assert not [error for error in errors_of(site) if "slots" in error or "too many" in error]
+
+
+def test_writes_that_redis_has_evicted_are_not_called_lost(site):
+    setting = f"{REDIS} CONFIG SET"
+    fill = f"{setting} maxmemory-policy allkeys-lru maxmemory 1; sleep 0.2; {setting} maxmemory 0"
+    keys = {"load": STORES["redis"], "actions": {"fill": {"shell": fill}}}
+    with changed(site, "true", f"{setting} maxmemory-policy noeviction; {REDIS} CONFIG RESETSTAT"):
+        results = run(site, keys, action("fill"), status=11)
+    assert doubts_of(results, "lost_writes") == [Doubt.BLIND_LOAD]
+
+
+def test_messages_that_a_policy_has_expired_are_not_called_lost(site):
+    policy = "rabbitmqctl set_policy short '.*' '{\"message-ttl\": 8000}' --apply-to queues"
+    with changed(site, policy, "rabbitmqctl clear_policy short"):
+        results = run(site, {"load": STORES["amqp"]}, status=11, duration="12s")
+    assert doubts_of(results, "lost_writes") == [Doubt.BLIND_LOAD]
+
+
+@pytest.mark.parametrize(("queue_type", "doubts"), [("quorum", [Doubt.NOT_CHECKED]), ("classic", [])])
+def test_a_verdict_says_that_a_quorum_queue_proves_nothing_about_classic_ones(site, queue_type, doubts):
+    load = {"url": STORES["amqp"], "queue_arguments": {"x-queue-type": queue_type}}
+    results = run(site, {"load": load, "actions": {"idle": {"command": "true"}}}, action("idle"))
+    assert doubts_of(results, "lost_writes") == doubts
+
+
+def test_no_request_fails_in_five_minutes_on_servers_that_close_idle_connections_after_a_second(site):
+    results = run(site, {"loads": EVERY_PROTOCOL}, duration="5m")
+    assert (errors_of(site), results.losses) == ([], [])
+
+
+def test_every_server_serves_everybody_again_after_a_pause_of_two_minutes(site):
+    units = ["postgresql@15-main", "mariadb", "redis-server", "rabbitmq-server", "app1", "app2"]
+    results = run(site, {"loads": EVERY_PROTOCOL}, *(pause(unit, "2m") for unit in units), duration="140s")
+    assert results.losses == []
+    assert len({outage.load for outage in results.outages}) == 2 * len(EVERY_PROTOCOL)
+    assert max(outage.to_s for outage in results.outages) < 135

@@ -9,6 +9,7 @@ from unittest.mock import MagicMock
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.agent.store_tasks import remove_places
+from ansible_collections.foundation.testbed.plugins.module_utils.stores import connection as connecting
 from ansible_collections.foundation.testbed.plugins.module_utils.stores import places, reading_back
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_back import is_among
 from hypothesis import given
@@ -20,9 +21,10 @@ LAGS = object()
 """Stands for a read that has all values but its own marker."""
 
 
-def read_back(monkeypatch, *answers, patience_s=60):
+def read_back(monkeypatch, *answers, patience_s=60, kind="redis", eviction=""):
     """Return the result of reads that give these values or errors, when A, B and C were acknowledged."""
     remaining = list(answers)
+    markers = []
 
     @contextlib.contextmanager
     def connected(*_arguments):
@@ -30,12 +32,14 @@ def read_back(monkeypatch, *answers, patience_s=60):
         if isinstance(answer, Exception):
             raise answer
         connection = MagicMock()
-        connection.read = lambda: [A, B, C] if answer is LAGS else [*answer, *connection.write.call_args.args]
+        connection.write = markers.append
+        connection.read = lambda: [A, B, C] if answer is LAGS else [*answer, *markers]
+        connection.describe_eviction = lambda: eviction
         yield connection
 
     monkeypatch.setattr(reading_back, "connected", connected)
     monkeypatch.setattr(reading_back.time, "sleep", lambda _seconds: None)
-    result = reading_back.read_back(STORE, {A, B, C}, patience_s)
+    result = reading_back.read_back(STORE | {"kind": kind}, {A, B, C}, patience_s)
     assert remaining == []
     return result
 
@@ -45,8 +49,16 @@ def test_one_complete_read_is_enough_if_nothing_is_missing(monkeypatch):
 
 
 def test_a_loss_needs_two_reads_in_a_row_that_miss_the_same_values(monkeypatch):
-    assert read_back(monkeypatch, [A], [A, C], [A, C]) == {"found": {"0123abcd": [[0, 0], [2, 2]]}}
+    assert read_back(monkeypatch, [A], [A, C], [A, C])["found"] == {"0123abcd": [[0, 0], [2, 2]]}
     assert read_back(monkeypatch, [A], [A, B, C]) == {"found": {"0123abcd": [[0, 2]]}}
+
+
+def test_a_read_says_when_the_store_removes_values_by_itself(monkeypatch):
+    assert read_back(monkeypatch, [C], [C], eviction="it evicts")["drops"] == "it evicts"
+    assert read_back(monkeypatch, [C], [C])["drops"] == ""
+    expiring = read_back(monkeypatch, [B, C], [C], kind="amqp")
+    assert expiring == {"found": {"0123abcd": [[1, 2]]}, "drops": reading_back.EXPIRY}
+    assert read_back(monkeypatch, [C], [C], kind="amqp")["drops"] == ""
 
 
 @pytest.mark.parametrize("answers", [[LAGS], [[A], OSError("gone")], [[A], [B]] * 5])
@@ -72,11 +84,23 @@ def test_a_place_stays_noted_until_it_is_removed_and_no_other_is_touched(monkeyp
         yield connection
 
     monkeypatch.setattr(places, "STORE_PLACES", tmp_path)
-    monkeypatch.setattr(places, "connected", connected)
+    monkeypatch.setattr(connecting, "connected", connected)
     assert places.create(STORE) == ""
     assert places.remove({**STORE, "place": "orders"}) == ""
     with monkeypatch.context() as down:
-        down.setattr(places, "connected", MagicMock(side_effect=OSError("refused")))
+        down.setattr(connecting, "connected", MagicMock(side_effect=OSError("refused")))
         assert remove_places(check=False)["left"] == {"testbed_1": "refused"}
     assert remove_places(check=False)["left"] == {}
     assert (removed, list(places.noted_places())) == (["testbed_1"], [])
+
+
+@pytest.mark.parametrize(("refusals", "error"), [(2, ""), (3, "no majority")])
+def test_one_call_tries_each_host_that_takes_the_login_and_refuses_the_work(
+    monkeypatch, tmp_path, refusals, error
+):
+    connection = MagicMock()
+    connection.create.side_effect = [*[OSError("no majority")] * refusals, None]
+    monkeypatch.setattr(places, "STORE_PLACES", tmp_path)
+    monkeypatch.setattr(connecting, "connected", lambda *_arguments: contextlib.nullcontext(connection))
+    assert places.create(STORE | {"hosts": [["a", 1], ["b", 1], ["c", 1]]}) == error
+    assert connection.create.call_count == 3

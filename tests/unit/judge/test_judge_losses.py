@@ -73,6 +73,37 @@ def test_exactly_the_writes_that_were_acknowledged_before_the_read_and_are_missi
     assert all(sum(loss.from_s <= at_s <= loss.to_s for loss in losses) == 1 for at_s in lost_s)
 
 
+WRITES = [write(number, number) for number in range(6)]
+
+
+def test_an_eviction_leaves_the_oldest_writes_undecided_and_excuses_no_later_one(store_plan):
+    evicted = read_of(WRITES[2:], drops="it evicts")
+    (judgement,) = judged(lost_writes, store_plan, operations=WRITES, reads=[evicted])
+    assert (judgement.verdict, judgement.losses) == ("unknown", [])
+    also_lost = read_of([WRITES[2], WRITES[5]], drops="it evicts")
+    undecided, failure = judged(lost_writes, store_plan, operations=WRITES, reads=[also_lost])
+    assert (undecided.verdict, failure.verdict, failure.count) == ("unknown", "fail", 2)
+    only_later = read_of(WRITES[:4], drops="it evicts")
+    (failure,) = judged(lost_writes, store_plan, operations=WRITES, reads=[only_later])
+    assert (failure.verdict, failure.count) == ("fail", 2)
+
+
+@pytest.mark.parametrize(
+    ("url", "kept", "hint"),
+    [
+        ("redis://db", WRITES[2:], "maxmemory-policy"),
+        ("amqp://db", [], "message-ttl"),
+        ("amqp://db", WRITES[:4], ""),
+        ("postgresql://app@db", WRITES[2:], ""),
+    ],
+)
+def test_a_loss_of_the_oldest_writes_fails_and_names_the_settings_that_can_cause_it(url, kept, hint):
+    plan = plan_for(application(load=url))
+    failure = judged(lost_writes, plan, operations=WRITES, reads=[read_of(kept)])[0]
+    assert failure.verdict == "fail"
+    assert hint in failure.evidence and ("oldest" in failure.evidence) == bool(hint)
+
+
 def test_writes_before_a_pause_and_after_it_are_two_short_losses():
     losses = as_losses(Write(at_s, "x") for at_s in (40.0, 1.0, 1.5))
     assert [(loss.count, loss.length_s) for loss in losses] == [(2, 0.5), (1, 0.0)]
