@@ -69,8 +69,10 @@ EVERY_PROTOCOL = {
     **STORES,
     "balanced": f"mysql://plain:{{{{ store_password }}}}@{FRONT}/app",
     "page": PAGE,
-    "order": {**PAGE, "method": "POST", "body": "one", "rate": 20},
+    "order": {**PAGE, "method": "POST", "body": "one"},
 }
+LOW_RATE = {"rate": 8}
+"""The lowest at which the pool, of four connections, has each idle for a second."""
 
 
 @pytest.fixture(scope="module")
@@ -261,6 +263,15 @@ def test_writes_that_wait_for_a_synchronous_standby_leave_room_for_other_clients
     assert not [error for error in errors_of(site) if "slots" in error or "too many" in error]
 
 
+@pytest.mark.parametrize("host", [STORE, FRONT])
+def test_logins_that_time_out_do_not_make_mariadb_block_their_address_or_that_of_a_balancer(site, host):
+    load = {"url": f"mysql://plain:{{{{ store_password }}}}@{host}/app", "connections": "new"}
+    with changed(site, "true", "mariadb-admin flush-hosts"):
+        results = run(site, {"load": load}, pause("mariadb", "20s"), duration="30s")
+    assert [outage.length_s for outage in results.outages] == [pytest.approx(20, abs=3)]
+    assert not [error for error in errors_of(site) if "1129" in error]
+
+
 def test_writes_that_redis_has_evicted_are_not_called_lost(site):
     setting = f"{REDIS} CONFIG SET"
     fill = f"{setting} maxmemory-policy allkeys-lru maxmemory 1; sleep 0.2; {setting} maxmemory 0"
@@ -285,13 +296,14 @@ def test_a_verdict_says_that_a_quorum_queue_proves_nothing_about_classic_ones(si
 
 
 def test_no_request_fails_in_five_minutes_on_servers_that_close_idle_connections_after_a_second(site):
-    results = run(site, {"loads": EVERY_PROTOCOL}, duration="5m")
+    results = run(site, {"loads": EVERY_PROTOCOL}, duration="5m", workload=LOW_RATE)
     assert (errors_of(site), results.losses) == ([], [])
 
 
 def test_every_server_serves_everybody_again_after_a_pause_of_two_minutes(site):
     units = ["postgresql@15-main", "mariadb", "redis-server", "rabbitmq-server", "app1", "app2"]
-    results = run(site, {"loads": EVERY_PROTOCOL}, *(pause(unit, "2m") for unit in units), duration="140s")
+    pauses = [{**pause(unit, "2m"), "at": f"{10 + number}s"} for number, unit in enumerate(units)]
+    results = run(site, {"loads": EVERY_PROTOCOL}, *pauses, duration="155s", workload=LOW_RATE)
     assert results.losses == []
     assert len({outage.load for outage in results.outages}) == 2 * len(EVERY_PROTOCOL)
-    assert max(outage.to_s for outage in results.outages) < 135
+    assert max(outage.to_s for outage in results.outages) < 145
