@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """What may explain a failure on this host: the settings of its units, and which files name an address.
 
-`plugin_utils/records/host_facts.py` describes the answer. It has no content of any file.
+`plugin_utils/records/host_facts.py` describes the answer. Of the content of files, it has only the
+settings on restarts that packages ship.
 """
 
 from __future__ import annotations
@@ -18,8 +19,15 @@ from ..linux import service_units
 PROPERTIES = (
     "Id", "Restart", "RestartPreventExitStatus", "StartLimitBurst", "StartLimitIntervalUSec", "UnitFileState",
     "InactiveExitTimestampMonotonic", "TriggeredBy", "Requires", "BindsTo", "PartOf", "FragmentPath",
-    "DropInPaths",
+    "DropInPaths", "RestartUSec",
 )  # fmt: skip
+PACKAGE_FOLDERS = ("/lib/systemd/system/", "/usr/lib/systemd/system/")
+MAX_SHIPPED_LINES = 20
+MAX_LINE_LENGTH = 100
+# The settings that a remedy can override, and a `Restart=` that is commented out.
+_SHIPPED_LINE = re.compile(
+    r"(?:#\s*Restart|Restart|RestartSec|RestartPreventExitStatus|StartLimit\w+|RuntimeDirectoryPreserve)\s*=.*"
+)
 MAX_FILE_BYTES = 2**20
 MAX_RUN_FOLDERS = 500
 
@@ -27,10 +35,23 @@ MAX_RUN_FOLDERS = 500
 def describe(units: Sequence[str], files: Sequence[str], words: Sequence[str]) -> dict[str, Any]:
     """Return the properties of some units, the folders in /run, and the `files` that have each word."""
     return {
-        "units": {unit: service_units.properties(unit, PROPERTIES) for unit in units},
+        "units": {unit: _describe_unit(unit) for unit in units},
         "run_folders": sorted(path.name for path in Path("/run").iterdir())[:MAX_RUN_FOLDERS],
         "mentions": mentions(files, words),
     }
+
+
+def _describe_unit(unit: str) -> dict[str, Any]:
+    properties = service_units.properties(unit, PROPERTIES)
+    files = [properties.get("FragmentPath", ""), *properties.get("DropInPaths", "").split()]
+    shipped = {name: shipped_lines(Path(name)) for name in files if name.startswith(PACKAGE_FOLDERS)}
+    return {**properties, "shipped": shipped}
+
+
+def shipped_lines(unit_file: Path) -> list[str]:
+    """Return the lines of a unit file that are about restarts. systemd cannot tell them from its defaults."""
+    lines = (line.strip() for line in _text_of(unit_file).splitlines())
+    return [line[:MAX_LINE_LENGTH] for line in lines if _SHIPPED_LINE.fullmatch(line)][:MAX_SHIPPED_LINES]
 
 
 def mentions(files: Sequence[str], words: Sequence[str]) -> dict[str, list[str]]:

@@ -8,7 +8,8 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from ..diagnosis.diagnosis import Remedy, TriedFix
-from ..diagnosis.remedies.tasks import file_name, remedy_words
+from ..diagnosis.remedies.packages import review_by_name
+from ..diagnosis.remedies.tasks import file_name, remedy_words, warnings_of
 from ..manual import MISTAKES_GUIDE
 from ..records.judgement import COLD_START, NOT_RESTARTED
 from .summary import Certificate
@@ -45,23 +46,30 @@ def problem_title(finding: Certificate) -> str:
     return finding.title
 
 
+def safe_remedy(finding: Certificate) -> Remedy | None:
+    """Return the remedy of a finding, unless an earlier release has stored one that is unsafe."""
+    return review_by_name(finding.diagnosis).remedy if finding.diagnosis else None
+
+
 def offered_remedy(finding: Certificate) -> Remedy | None:
     """Return the remedy of a finding if its cell has passed with that."""
     has_held = finding.fix is not None and finding.fix.has_held
-    return finding.diagnosis.remedy if finding.diagnosis and has_held else None
+    return safe_remedy(finding) if has_held else None
 
 
 def diagnosis_rows(finding: Certificate, folder: str) -> Iterator[Row]:
     """Yield the rows of a finding that has a diagnosis; `folder` is the campaign's."""
-    diagnosis = finding.diagnosis
-    if diagnosis is None:
+    if finding.diagnosis is None:
         return
+    diagnosis = review_by_name(finding.diagnosis)
     yield from _labelled("why", diagnosis.why)
     if diagnosis.log:
         yield "log", diagnosis.log
     yield from _labelled("where", diagnosis.where)
     if finding.fix and diagnosis.remedy:
         yield from _fix_rows(finding.fix, diagnosis.remedy, folder)
+    if diagnosis.objection:
+        yield "no fix", diagnosis.objection
     if diagnosis.topic and not offered_remedy(finding):
         yield "fixes", f"{MISTAKES_GUIDE}#{diagnosis.topic.value}"
 
@@ -73,6 +81,7 @@ def _fix_rows(fix: TriedFix, remedy: Remedy, folder: str) -> Iterator[Row]:
             "",
             f"With them, {fix.cell} passed twice in a copy ({fix.text}). No other cell was tried with them.",
         )
+        yield from _labelled("warning", warnings_of(remedy))
     elif fix.has_broken:
         yield "no fix", f"The usual fix does not help: {remedy_words(remedy)}. In a copy: {fix.text}."
     else:

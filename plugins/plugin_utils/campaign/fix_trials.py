@@ -16,6 +16,7 @@ from ..strategy.grid.columns import all_columns
 from ..strategy.grid_campaign import GridCampaign
 from ..strategy.outcome import Outcome
 from ..strategy.trial import Episode
+from .cause_words import safe_remedy
 from .grid_tables import cell_name
 from .job import Job
 from .live import Live
@@ -114,7 +115,7 @@ def _trials_of(campaign: GridCampaign, findings: Sequence[Certificate]) -> Itera
     confirmed = (found for found in campaign.cell_findings.findings if found.is_confirmed)
     episodes = {cell_records_name(found.episode): found.episode for found in confirmed}
     for finding in findings:
-        remedy = finding.diagnosis.remedy if finding.diagnosis else None
+        remedy = safe_remedy(finding)
         episode = episodes.get(finding.records)
         if remedy and finding.rate.failed and episode and campaign.cells_of(episode.plan):
             yield _Trial(finding, remedy, episode)

@@ -25,6 +25,9 @@ Setting = Annotated[
     ),
 ]
 """A line of a drop-in. None of these keys runs a command."""
+SHIPPED_CHARACTERS = r"A-Za-z0-9 =_.?-"
+ShippedSetting = Annotated[str, Field(pattern=f"^[{SHIPPED_CHARACTERS}]{{1,200}}$")]
+"""A line of a package's unit file. It is quoted in a comment above the tasks."""
 
 
 class Topic(StrEnum):
@@ -52,6 +55,8 @@ class Remedy(BaseModel):
     hosts: list[Name]
     unit_settings: list[Setting] = []
     service_settings: list[Setting] = []
+    overrides: list[ShippedSetting] = []
+    """The settings of the unit's package that the drop-in replaces."""
 
     @property
     def settings(self) -> list[str]:
@@ -72,6 +77,8 @@ class Diagnosis(BaseModel):
     where: Lines = []
     topic: Topic | None = None
     remedy: Remedy | None = None
+    objection: str = ""
+    """Why the usual remedy is unsafe for this unit, which then has none."""
 
 
 class TriedFix(BaseModel):

@@ -25,7 +25,7 @@ from . import places
 from .diagnosis import Diagnosis, Topic
 from .down_unit import DownUnit, end_words, never_came_back, stayed_down
 from .outages import diagnose_outage, hit_configuration
-from .remedies import REMEDIES
+from .remedies import REMEDIES, packages
 from .scene import Scene
 
 
@@ -61,7 +61,7 @@ def _in_systemd(units: Sequence[DownUnit]) -> Diagnosis | None:
         for remedy in REMEDIES:
             diagnosis: Diagnosis | None = remedy.diagnose(down)
             if diagnosis:
-                return diagnosis
+                return packages.review(diagnosis, down)
     return None
 
 

@@ -18,9 +18,13 @@ MAX_PLACES = 3
 def of_settings(scene: Scene, node: str, unit: str) -> list[str]:
     """Return the tasks that wrote a unit's file and drop-ins, or else the one that started it."""
     facts = scene.unit_facts(node, unit)
-    files = {_usual_path(path) for path in (facts.file, *facts.drop_ins)}
-    written = [one for one in _on(scene, node, "wrote") if _usual_path(one.name) in files]
-    return _lines(written) or of_start(scene, node, unit)
+    return _lines(writers_of(scene, node, [facts.file, *facts.drop_ins])) or of_start(scene, node, unit)
+
+
+def writers_of(scene: Scene, node: str, paths: Iterable[str]) -> list[Origin]:
+    """Return the tasks that wrote any of some files on a node."""
+    files = set(map(_usual_path, paths))
+    return [origin for origin in _on(scene, node, "wrote") if _usual_path(origin.name) in files]
 
 
 def of_start(scene: Scene, node: str, unit: str) -> list[str]:

@@ -20,6 +20,7 @@ class UnitFacts(BaseModel):
 
     real_name: Text = Field(default="", alias="Id")
     restart: Text = Field(default="", alias="Restart")
+    restart_pause: Text = Field(default="", alias="RestartUSec")
     no_restart_after: Words = Field(default=[], alias="RestartPreventExitStatus")
     start_limit: Text = Field(default="", alias="StartLimitBurst")
     start_limit_interval: Text = Field(default="", alias="StartLimitIntervalUSec")
@@ -31,6 +32,8 @@ class UnitFacts(BaseModel):
     part_of: Words = Field(default=[], alias="PartOf")
     file: Text = Field(default="", alias="FragmentPath")
     drop_ins: Words = Field(default=[], alias="DropInPaths")
+    shipped: dict[Text, Names] = {}
+    """The lines on restarts in each of the unit's files that is in a folder for packages."""
 
 
 class HostFacts(BaseModel):

@@ -4,10 +4,12 @@
 
 from __future__ import annotations
 
+import subprocess
 from dataclasses import replace
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagnosis import Topic
+from ansible_collections.foundation.testbed.plugins.module_utils.agent.unit_facts import shipped_lines
+from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagnosis import Remedy, Topic
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.failures import diagnose
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.remedies.restart_policy import (
     restarts_after,
@@ -40,6 +42,7 @@ DROP_IN = "/etc/systemd/system/nginx.service.d/own.conf"
 ORIGINS = [
     Origin(host="web1", verb="installed", name="nginx", place="web.yml:1"),
     Origin(host="web1", verb="wrote", name=DROP_IN, place="web.yml:2", source="own.j2"),
+    Origin(host="web1", verb="wrote", name="/usr/lib/systemd/system/own.service", place="web.yml:5"),
     Origin(host="web1", verb="created", name="/var/run/shop", place="web.yml:3"),
     Origin(host="web1", verb="disabled", name="nginx", place="web.yml:4"),
     *(
@@ -222,6 +225,61 @@ def test_a_dependent_gets_a_remedy_in_the_unit_that_it_needs():
     assert "(Requires=php.service)" in found.why[0]
     assert (found.remedy.unit, found.remedy.settings) == ("php.service", [f"Wants={NGINX}"])
     assert diagnosis_of(stop, "server down", nginx={"Requires": "a.target"}, **keys).cause == ""
+    pacemaker = {"Id": "pacemaker.service", "Requires": "php.service"}
+    assert diagnosis_of(stop, "server down", nginx=pacemaker, **keys).remedy is None
+
+
+EXITED = {"code": "exited", "status": 1, "result": "exit-code"}
+GAVE_UP = ["nginx.service: Start request repeated too quickly."]
+
+
+def shipping(*lines, path="/lib/systemd/system/nginx.service", **properties):
+    return {"Restart": "no", "RestartUSec": "100ms", "shipped": {path: lines}, **properties}
+
+
+@pytest.mark.parametrize(
+    ("pause", "is_raised"),
+    [("0", True), ("100ms", True), ("1.500ms", True), ("1s", False), ("5s", False), ("1min 500ms", False),
+     ("infinity", False), ("", False)],
+)  # fmt: skip
+def test_a_remedy_never_shortens_the_pause_before_a_restart(pause, is_raised):
+    not_restarted = after_crash(nginx={"Restart": "no", "RestartUSec": pause}, exits=[EXITED])
+    at_limit = after_crash(nginx={"RestartUSec": pause}, log=GAVE_UP)
+    for found in (not_restarted, at_limit):
+        assert ("RestartSec=1" in found.remedy.settings) == is_raised
+
+
+@pytest.mark.parametrize("unit", ["postgresql@16-shop.service", "corosync.service", "pacemaker.service"])
+def test_a_unit_that_must_not_restart_gets_the_reason_instead_of_a_remedy(unit):
+    not_restarted = after_crash(nginx={"Id": unit, "Restart": "no"})
+    at_limit = after_crash(nginx={"Id": unit}, log=[f"{unit}: Start request repeated too quickly."])
+    assert (not_restarted.topic, at_limit.topic) == (Topic.NOT_RESTARTED, Topic.START_LIMIT)
+    for found in (not_restarted, at_limit):
+        assert (found.remedy, "on purpose" in found.objection) == (None, True)
+
+
+def test_a_unit_that_must_not_restart_can_still_be_enabled():
+    unit = {"Id": "corosync.service", "UnitFileState": "disabled", "InactiveExitTimestampMonotonic": "0"}
+    assert after_boot(nginx=shipping("Restart=no", **unit)).remedy.name == "enable"
+
+
+@pytest.mark.parametrize("line", ["Restart=no", "Restart = no", "#Restart=on-failure", "# Restart=always"])
+def test_any_package_that_turns_restarts_off_is_respected_but_not_a_unit_that_a_task_wrote(line):
+    found = after_crash(nginx=shipping(line))
+    assert (found.remedy, "on purpose" in found.objection) == (None, True)
+    assert after_crash(nginx=shipping(line, path="/lib/systemd/system/own.service")).remedy
+
+
+def test_a_remedy_lists_those_settings_of_the_package_that_it_overrides():
+    lines = ["#Restart=always", "Restart=on-abort", "RestartSec=5s", "StartLimitBurst=3"]
+    found = after_crash(nginx=shipping(*lines, RestartUSec="5s"), exits=[EXITED])
+    assert found.remedy.overrides == ["Restart=on-abort", "StartLimitBurst=3"]
+    assert after_crash(nginx=shipping("Restart=on-failure", "StartLimitBurst=3")).remedy.overrides == []
+
+
+def test_any_text_in_the_file_of_a_package_gives_a_remedy_that_can_be_stored():
+    remedy = after_crash(nginx=shipping("Restart={{ a }}\u2028" + "b" * 300)).remedy
+    assert remedy.overrides and Remedy.model_validate_json(remedy.model_dump_json()) == remedy
 
 
 def test_a_unit_with_a_hostile_name_gets_no_remedy():
@@ -329,3 +387,40 @@ def test_two_holders_before_any_fault_are_said_to_need_none():
 
 def test_a_violated_check_has_no_diagnosis():
     assert diagnosis_of(CRASH, "check: all is paid") is None
+
+
+@pytest.fixture(scope="module")
+def debian_units(tmp_path_factory):
+    """Return the folder with the unit files of some real packages, which are unpacked but not installed."""
+    root = tmp_path_factory.mktemp("packages")
+    packages = ["postgresql-common", "corosync", "pacemaker", "patroni", "mariadb-server", "nginx-common"]
+    subprocess.run(["apt-get", "download", *packages], cwd=root, capture_output=True, check=True)
+    for package in root.glob("*.deb"):
+        subprocess.run(["dpkg-deb", "--extract", package, root], check=True)
+    return next(root.glob("**/lib/systemd/system"))
+
+
+def of_package(folder, file, **properties):
+    return shipping(*shipped_lines(folder / file), **properties)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("file", ["postgresql@.service", "corosync.service", "patroni@.service"])
+def test_debians_files_alone_show_that_these_units_must_not_restart(debian_units, file):
+    found = after_crash(nginx=of_package(debian_units, file))
+    assert (found.remedy, "its unit file has Restart=" in found.objection) == (None, True)
+
+
+@pytest.mark.slow
+def test_debians_pacemaker_sets_its_own_start_limit(debian_units):
+    found = after_crash(nginx=of_package(debian_units, "pacemaker.service"), log=GAVE_UP)
+    assert any(setting.startswith("StartLimit") for setting in found.remedy.overrides)
+
+
+@pytest.mark.slow
+def test_debians_mariadb_keeps_its_pause_and_gets_a_warning_but_its_nginx_gets_none(debian_units):
+    mariadb = of_package(debian_units, "mariadb.service", Restart="on-abnormal", RestartUSec="5s")
+    remedy = after_crash(nginx=mariadb, exits=[EXITED]).remedy
+    assert "RestartSec=5s" in shipped_lines(debian_units / "mariadb.service")
+    assert (remedy.service_settings, remedy.overrides) == (["Restart=on-failure"], ["Restart=on-abnormal"])
+    assert after_crash(nginx=of_package(debian_units, "nginx.service")).remedy.overrides == []

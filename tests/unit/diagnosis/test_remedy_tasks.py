@@ -73,6 +73,7 @@ def test_any_name_of_a_unit_stays_text_in_the_tasks_and_gives_a_plain_file_name(
         {"unit": "../a"},
         {"unit": "a\n"},
         {"name": "../a"},
+        {"overrides": ["Restart=no\n- command: reboot"]},
         {"service_settings": ["ExecStartPre=reboot"]},
         {"service_settings": ["Restart=no\nExecStartPre=reboot"]},
     ],

@@ -91,6 +91,22 @@ def test_cells_with_one_cause_are_one_finding_whose_remedy_is_offered_once_it_ha
     assert Summary.read(grid.folder).findings[0].fix == finding.fix
 
 
+def test_a_remedy_that_overrides_its_package_is_offered_with_a_warning(monkeypatch):
+    monkeypatch.setattr(REMEDY, "overrides", ["Restart=on-abort"])
+    grid = grid_with()
+    (name,) = offered_files(grid)
+    for text in (grid.text, (grid.folder / "fixes" / name).read_text()):
+        assert "overrides the package's Restart=on-abort" in text
+
+
+def test_an_unsafe_remedy_that_an_earlier_release_has_stored_is_neither_offered_nor_tried(monkeypatch):
+    passed = grid_with()
+    monkeypatch.setattr(REMEDY, "unit", "corosync.service")
+    text = words.terminal_text(passed.summary, "runs/a")
+    assert (offered_files(passed), "on purpose" in text, "passed twice" in text) == ([], True, False)
+    assert grid_with(number=2).remedied_runs == []
+
+
 def test_the_runs_with_a_remedy_never_count_for_the_grid():
     grid = grid_with()
     assert (grid.cell("web/nginx", "crashed").state, grid.summary.verdict) == (CellState.FAILED, "fail")

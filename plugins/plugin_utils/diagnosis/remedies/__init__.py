@@ -3,6 +3,7 @@
 """The causes that lie in systemd, each with its usual remedy.
 
 Each is a module with one function, `diagnose(down)`, that returns None unless the facts show its cause.
+`packages` then checks the remedy against the unit's package, and `tasks` writes it as Ansible tasks.
 """
 
 from __future__ import annotations

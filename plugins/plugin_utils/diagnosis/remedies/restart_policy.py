@@ -9,7 +9,7 @@ from ...records.exits import Exit
 from .. import places
 from ..diagnosis import Diagnosis, Topic
 from ..down_unit import DownUnit, end_words
-from .start_limit import WITH_A_PAUSE, WITHOUT_LIMIT
+from .start_limit import WITHOUT_LIMIT, pause_settings
 
 
 def restarts_after(policy: str, result: str) -> bool:
@@ -44,7 +44,7 @@ def diagnose(down: DownUnit) -> Diagnosis | None:
     if is_excluded:
         of_service.append("RestartPreventExitStatus=")
     if has_exited:  # it may do so at each start, for as long as the fault lasts
-        of_service.append(WITH_A_PAUSE)
+        of_service += pause_settings(down.facts)
     return Diagnosis(
         title=f"{down.name} stays down after {end_words(ended)}",
         cause=f"{down.name} not restarted",

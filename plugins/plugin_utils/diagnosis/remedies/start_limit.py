@@ -4,6 +4,9 @@
 
 from __future__ import annotations
 
+import re
+
+from ...records.host_facts import UnitFacts
 from .. import places
 from ..diagnosis import Diagnosis, Topic
 from ..down_unit import DownUnit
@@ -11,6 +14,13 @@ from ..down_unit import DownUnit
 GAVE_UP = ": Start request repeated too quickly."
 WITHOUT_LIMIT = "StartLimitIntervalSec=0"
 WITH_A_PAUSE = "RestartSec=1"
+BELOW_A_SECOND = "0|[0-9.]+[mu]s"
+"""Matches the time spans below one second, as `systemctl show` prints them."""
+
+
+def pause_settings(facts: UnitFacts) -> list[str]:
+    """Return the settings that make a unit wait a second before a restart; none if it may wait longer."""
+    return [WITH_A_PAUSE] if re.fullmatch(BELOW_A_SECOND, facts.restart_pause) else []
 
 
 def diagnose(down: DownUnit) -> Diagnosis | None:
@@ -26,5 +36,5 @@ def diagnose(down: DownUnit) -> Diagnosis | None:
         log=down.first_error,
         where=places.of_settings(down.scene, down.node, down.unit),
         topic=Topic.START_LIMIT,
-        remedy=down.remedy("start-limit", of_unit=[WITHOUT_LIMIT], of_service=[WITH_A_PAUSE]),
+        remedy=down.remedy("start-limit", of_unit=[WITHOUT_LIMIT], of_service=pause_settings(facts)),
     )

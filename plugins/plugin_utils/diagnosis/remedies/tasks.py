@@ -10,7 +10,9 @@ from typing import Any
 import yaml
 
 from ....module_utils.services import short_name
+from ....module_utils.words import listed
 from ..diagnosis import Remedy
+from .start_limit import WITHOUT_LIMIT
 
 Task = dict[str, Any]
 
@@ -20,6 +22,19 @@ def remedy_words(remedy: Remedy) -> str:
     if not remedy.settings:
         return f"Enable {short_name(remedy.unit)}"
     return f"{', '.join(remedy.settings)} in a drop-in for {short_name(remedy.unit)}"
+
+
+def warnings_of(remedy: Remedy) -> list[str]:
+    """Return a sentence on each risk of a remedy that its cell cannot show."""
+    warnings = []
+    if remedy.overrides:
+        warnings.append(
+            f"The fix overrides the package's {listed(remedy.overrides)}. "
+            f"Read the comments in `systemctl cat {short_name(remedy.unit)}` first."
+        )
+    if WITHOUT_LIMIT in remedy.settings:
+        warnings.append("Without a start limit, systemd retries for ever, even with a broken configuration.")
+    return warnings
 
 
 def file_name(remedy: Remedy) -> str:
@@ -77,6 +92,7 @@ def tasks_text(remedy: Remedy) -> str:
     comment = f"# Put these at the end of the role that sets up {short_name(remedy.unit)}.\n"
     if not remedy.settings:
         comment += "# If another task has `enabled: false` for it, change that task instead.\n"
+    comment += "".join(f"# {warning}\n" for warning in warnings_of(remedy))
     return f"---\n{comment}" + "\n".join(tasks)
 
 

@@ -43,9 +43,10 @@ class CellFinding(NamedTuple):
     def description(self) -> Description:
         """The failure in words. Only a long fault shows how an outage ends, so that one explains it."""
         description = self.episode.outcome.describe(self.kind)
-        has_remedy = description.diagnosis and description.diagnosis.remedy
+        diagnosis = description.diagnosis
+        has_advice = diagnosis and (diagnosis.remedy or diagnosis.objection)
         measured = self.measured.outcome.explanations.diagnoses.get(self.kind) if self.measured else None
-        return description._replace(diagnosis=measured) if measured and not has_remedy else description
+        return description._replace(diagnosis=measured) if measured and not has_advice else description
 
     @property
     def is_confirmed(self) -> bool:
