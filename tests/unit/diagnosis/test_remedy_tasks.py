@@ -37,22 +37,37 @@ REMEDIES = [
         unit_settings=["StartLimitIntervalSec=0"],
         service_settings=["Restart=always", "RestartPreventExitStatus="],
     ),
+    Remedy(
+        name="restart",
+        unit="apache2.service",
+        hosts=[],
+        service_settings=["Restart=on-failure", "RestartSec=1"],
+        overrides=["Restart=on-abort"],
+    ),
 ]
 
 
 @pytest.mark.slow
 def test_the_tasks_pass_the_strictest_profile_of_ansible_lint(tmp_path):
-    (tmp_path / "tasks").mkdir()
+    folder = tmp_path / "roles/web/tasks"
+    folder.mkdir(parents=True)
     for remedy in REMEDIES:
-        (tmp_path / "tasks" / file_name(remedy)).write_text(tasks_text(remedy))
-    files = [str(path.relative_to(tmp_path)) for path in tmp_path.glob("tasks/*")]
+        (folder / file_name(remedy)).write_text(tasks_text(remedy))
+    files = [str(path.relative_to(tmp_path)) for path in folder.iterdir()]
     command = [shutil.which("ansible-lint"), "--offline", "--strict", "--profile=production", *files]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
 
 
+def test_the_tasks_check_each_unit_that_they_name_before_they_change_anything():
+    tasks = tasks_of(REMEDIES[1])
+    read = [task["ansible.builtin.systemd"]["name"] for task in tasks[0:4:2]]
+    assert read == ["postgresql@15-main.service", "app.service"]
+    assert all("ansible.builtin.assert" in task for task in tasks[1:4:2])
+
+
 def test_a_drop_in_has_each_setting_in_its_section():
-    content = tasks_of(REMEDIES[2])[1]["ansible.builtin.copy"]["content"]
+    content = tasks_of(REMEDIES[2])[-2]["ansible.builtin.copy"]["content"]
     assert (
         content == "[Unit]\nStartLimitIntervalSec=0\n[Service]\nRestart=always\nRestartPreventExitStatus=\n"
     )

@@ -12,9 +12,16 @@ import yaml
 from ....module_utils.services import short_name
 from ....module_utils.words import listed
 from ..diagnosis import Remedy
-from .start_limit import WITHOUT_LIMIT
+from .start_limit import BELOW_A_SECOND, WITH_A_PAUSE, WITHOUT_LIMIT
 
 Task = dict[str, Any]
+VARIABLE = "unit_to_fix"
+_IS_LOADED = f"{VARIABLE}.status.LoadState | default('') == 'loaded'"
+_IS_IN_USE = (
+    f"{VARIABLE}.status.ActiveState != 'inactive' "
+    f"or {VARIABLE}.status.UnitFileState | default('') is match('enabled')"
+)
+_HAS_NO_LONGER_PAUSE = f"{VARIABLE}.status.RestartUSec is match('(1s|{BELOW_A_SECOND})$')"
 
 
 def remedy_words(remedy: Remedy) -> str:
@@ -45,6 +52,44 @@ def file_name(remedy: Remedy) -> str:
 
 def tasks_of(remedy: Remedy) -> list[Task]:
     """Return the tasks. They need no handler, as these settings take effect without a restart."""
+    return [*_checks(remedy), *_changes(remedy)]
+
+
+def _checks(remedy: Remedy) -> list[Task]:
+    """Return tasks that fail where the real host differs from the twin, as with another distribution."""
+    checks = _check_unit(remedy.unit)
+    if WITH_A_PAUSE in remedy.settings:
+        unit = short_name(remedy.unit)
+        advice = f"{unit} already waits longer here. Remove this task, and {WITH_A_PAUSE} from the drop-in."
+        title = f"Check that {unit} waits at most a second before a restart"
+        checks.append(_assertion(title, [_HAS_NO_LONGER_PAUSE], advice))
+    for setting in remedy.unit_settings:
+        key, _, wanted = setting.partition("=")
+        if key == "Wants":
+            checks += _check_unit(wanted)
+    return checks
+
+
+def _check_unit(name: str) -> list[Task]:
+    """Return tasks that fail if a unit is unknown. systemd would silently ignore a setting for it."""
+    unit = short_name(name)
+    conditions = [_IS_LOADED]
+    problem = "is unknown"
+    if "@" in name:  # systemd loads any instance of a template, also postgresql@15-main beside version 16
+        conditions.append(_IS_IN_USE)
+        problem = "is neither running nor enabled"
+    advice = f"{unit} {problem} on this host. Write the name that it has here into these tasks."
+    return [
+        {**_task(f"Read the state of {unit}", "systemd", name=name), "register": VARIABLE},
+        _assertion(f"Check that this host has {unit}", conditions, advice),
+    ]
+
+
+def _assertion(title: str, conditions: list[str], advice: str) -> Task:
+    return {"name": title, "ansible.builtin.assert": {"that": conditions, "fail_msg": advice, "quiet": True}}
+
+
+def _changes(remedy: Remedy) -> list[Task]:
     unit = short_name(remedy.unit)
     if not remedy.settings:
         return [_task(f"Start {unit} at boot", "systemd", name=remedy.unit, enabled=True)]
@@ -93,7 +138,10 @@ def tasks_text(remedy: Remedy) -> str:
     if not remedy.settings:
         comment += "# If another task has `enabled: false` for it, change that task instead.\n"
     comment += "".join(f"# {warning}\n" for warning in warnings_of(remedy))
-    return f"---\n{comment}" + "\n".join(tasks)
+    # ansible-lint wants a variable to start with the name of its role, which is not known here.
+    register = f"  register: {VARIABLE}"
+    text = "\n".join(tasks).replace(f"{register}\n", f"{register} # noqa: var-naming[no-role-prefix]\n")
+    return f"---\n{comment}{text}"
 
 
 def playbook_of(remedy: Remedy) -> list[Task]:
