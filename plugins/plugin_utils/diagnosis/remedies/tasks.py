@@ -125,6 +125,9 @@ def _task(title: str, module: str, **arguments: Any) -> Task:
 class _Dumper(yaml.SafeDumper):
     """Writes a text of several lines as a block, and any other in double quotes if it needs some."""
 
+    def increase_indent(self, flow: bool = False, indentless: bool = False) -> None:
+        super().increase_indent(flow, indentless=False)  # ansible-lint wants lists indented
+
     def choose_scalar_style(self) -> str:
         if isinstance(self.event, yaml.ScalarEvent) and "\n" in self.event.value:
             return "|"
