@@ -43,7 +43,9 @@ def healthy_probe(provider: Mapping[str, Any], tolerance: object, around: Surrou
     kind = provider.get("type")
     if kind == "http":
         try:
-            around.node(urlsplit(str(provider.get("url"))).hostname, "provider.url")
+            host = urlsplit(str(provider.get("url"))).hostname
+            if host not in around.floating_addresses:
+                around.node(host, "provider.url")
         except ValueError:
             raise Unmapped("provider.url", "not a URL") from None
         if str(provider.get("method", "GET")).upper() not in ("GET", "HEAD"):

@@ -83,13 +83,17 @@ class Surroundings:
     observers: list[str]
     # Nodes for commands without ssh.
     command_nodes: list[str] = field(default_factory=list)
+    # The floating addresses, which belong to no node.
+    floating_addresses: list[str] = field(default_factory=list)
+    # By node, the addresses of its other interfaces.
+    further_addresses: Mapping[str, Sequence[str]] = field(default_factory=dict)
     # The node and port behind each proxy that the experiment created, as keys of a condition.
     proxies: dict[str, Params] = field(default_factory=dict)
 
     def node(self, given: object, where: str) -> str:
         """Return the node with this name or address; raises Unmapped."""
         for name, address in self.nodes.items():
-            if given in (name, address):
+            if given in (name, address, *self.further_addresses.get(name, ())):
                 return name
         raise Unmapped(where, f"{given!r} is not a node of the cluster ({', '.join(self.nodes)})")
 

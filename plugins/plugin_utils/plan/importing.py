@@ -20,11 +20,13 @@ from ..chaos_toolkit.experiment import is_experiment, translate
 from ..chaos_toolkit.words import Surroundings
 from ..inputs.source_file import read_source
 from ..inputs.text import read_text
-from ..inputs.validation import InputError, Source, parse_model
+from ..inputs.validation import InputError, Source, as_duration, parse_model
 from ..records.plan import Plan
 from ..scenario.scenario import Scenario, load_scenario
+from ..scenario.workload import Workload
 from .compiler import compile_plan, plan_text
 from .playbook_scenario import NamedPlaybook, named_playbook, scenario_of
+from .promises import promises_of
 from .saved import load_plan
 from .warnings import plan_warnings, scenario_warnings
 
@@ -86,7 +88,13 @@ def _imported(path: Path, data: Any, source: Source, cluster: ClusterView, how: 
         if name not in cluster.nodes:
             raise InputError(not_among("experiment_nodes", name, cluster.nodes))
     system = next(iter(sorted(cluster.workloads)), "")
-    around = Surroundings(cluster.nodes, list(cluster.observers), list(how.nodes))
+    around = Surroundings(
+        cluster.nodes,
+        list(cluster.observers),
+        list(how.nodes),
+        floating_addresses=list(cluster.floating_addresses),
+        further_addresses=cluster.further_addresses,
+    )
     try:
         done = translate(data, system, around)
     except InputError as error:
@@ -94,15 +102,36 @@ def _imported(path: Path, data: Any, source: Source, cluster: ClusterView, how: 
     if done.unmapped and not how.allow_unmapped:
         hint = "nothing was run; -e allow_unmapped=true skips the items above"
         raise source.refused([*done.unmapped, Mistake(reason=hint)])
-    plain = json.loads(json.dumps(done.scenario))  # PyYAML cannot dump Ansible's string types
+    fitted = _with_load_of_system(done.scenario, cluster)
+    plain = json.loads(json.dumps(fitted))  # PyYAML cannot dump Ansible's string types
     imported = "---\n" + yaml.safe_dump(plain, sort_keys=False, width=100, allow_unicode=True)
     try:
         scenario = parse_model(Scenario, {**plain, **how.overrides}, Source(path.name))
         read = _compiled(path, scenario, cluster)
     except InputError as error:
+        system_file = promises_of(system, cluster).source.name
+        if all(mistake.file == system_file for mistake in error.mistakes):
+            raise  # the experiment has no such keys
         raise source.refused(map(done.in_experiment, error.mistakes)) from None
     warnings = [*source.warnings, *map(source.located, done.warnings), *read.warnings]
     return replace(read, imported=imported, unmapped=list(map(str, done.unmapped)), warnings=warnings)
+
+
+def _with_load_of_system(scenario: dict[str, Any], cluster: ClusterView) -> dict[str, Any]:
+    """Return the scenario of an experiment with a load that its system has, as an experiment names none."""
+    system = scenario["system"]
+    workloads = cluster.workloads.get(system, ())
+    if Workload.model_fields["type"].default in workloads:
+        return scenario
+    promises = promises_of(system, cluster)
+    if workloads and not promises.has_load:
+        return {**scenario, "workload": {**scenario["workload"], "type": workloads[0]}}
+    criteria = dict(scenario["success_criteria"])
+    del criteria["data_consistency"]  # it needs a client's history; the checks of system.yml still apply
+    if promises.longest_outage is not None:
+        criteria["longest_outage"] = as_duration(promises.longest_outage)
+    without_workload = {key: value for key, value in scenario.items() if key != "workload"}
+    return {**without_workload, "success_criteria": criteria}
 
 
 def is_saved_plan(path: Path) -> bool:

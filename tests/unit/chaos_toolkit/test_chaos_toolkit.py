@@ -17,6 +17,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.chaos_toolkit.e
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.importing import Importing, compiled
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import SCENARIOS_DIR
+from ansible_collections.foundation.testbed.tests.support.own_files import read_view
+from ansible_collections.foundation.testbed.tests.support.simulated_site import FLOATING, TWIN, site
 from experiment_support import AWS, CLUSTER, K8S, KILL, NODES, TOXIC, around, command, of, python
 from hypothesis import given
 from hypothesis import strategies as st
@@ -170,3 +172,48 @@ def test_whatever_stands_in_an_experiment_gives_a_scenario_or_lines(method, roll
     except InputError:
         return
     assert done.scenario["conditions"] and all(str(mistake).isprintable() for mistake in done.unmapped)
+
+
+def write_site_experiment(host=FLOATING):
+    probe = {"type": "probe", "tolerance": 200, "provider": {"type": "http", "url": f"http://{host}/"}}
+    experiment = {
+        "title": "t",
+        "steady-state-hypothesis": {"probes": [probe]},
+        "method": [command("ssh", "web2 sudo systemctl stop nginx")],
+    }
+    Path("experiment.json").write_text(json.dumps(experiment))
+    return Path("experiment.json")
+
+
+@pytest.mark.usefixtures("project")
+@pytest.mark.parametrize("load", [f"http://{FLOATING}/", "curl -f web1"])
+def test_an_experiment_on_a_site_has_the_load_and_the_longest_outage_of_its_system(load):
+    read = compiled(write_site_experiment(), site(load=load), Importing())
+    scenario = yaml.safe_load(read.imported)
+    assert "workload" not in scenario
+    assert scenario["success_criteria"] == {"recovery_time": "15s", "longest_outage": "5s"}
+    assert read.data["load"] and read.data["faults"][0]["targets"] == ["web2"]
+
+
+@pytest.mark.usefixtures("project")
+def test_a_probe_may_ask_any_address_of_the_site_but_no_other():
+    cluster = replace(site(), further_addresses={"web1": ["10.2.0.5"]})
+    assert compiled(write_site_experiment("10.2.0.5"), cluster, Importing()).plan.steady_state
+    with pytest.raises(InputError, match="is not a node"):
+        compiled(write_site_experiment("10.2.0.6"), cluster, Importing())
+
+
+def test_an_experiment_uses_another_workload_if_the_system_has_no_register():
+    read = compiled(HERE / "node_outage.json", replace(CLUSTER, workloads={"etcd": ["set"]}), Importing())
+    assert yaml.safe_load(read.imported)["workload"] == {"rate": 100, "type": "set"}
+
+
+@pytest.mark.usefixtures("project")
+def test_a_missing_load_is_an_error_in_the_system_and_not_in_the_experiment():
+    Path("roles/own").mkdir(exist_ok=True)
+    Path("roles/own/system.yml").write_text("title: own\nunits: {}\n")
+    cluster = read_view(
+        node_count=2, nodes=[{"name": "web1"}, {"name": "web2"}], partition_tolerance=1, twin=TWIN
+    )
+    with pytest.raises(InputError, match=r"system\.yml:\d+: load: is required"):
+        compiled(write_site_experiment("web2"), cluster, Importing())
