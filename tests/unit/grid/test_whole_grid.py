@@ -13,6 +13,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import
     publish,
     words,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.choosing_cells import read_selection
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.grid_run import URL_RATE
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.merging import merged
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
@@ -22,6 +23,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_back import Loss
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.cells import cells_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.grid_results import CellState
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.resets import (
     ColdStart,
@@ -355,10 +357,30 @@ def cells_for(*only):
         (["nginx.service", "oom-kill", "crashed,"], {"web/nginx crashed", "web/nginx OOM kill"}),
         (["cut"], {"lb and web cut"}),
         (["lb and web"], {"lb and web cut"}),
+        (["web/nginx crashed"], {"web/nginx crashed"}),
+        (["nginx oom-kill,lb and web cut"], {"web/nginx OOM kill", "lb and web cut"}),
+        (
+            ["web/nginx crashed (stays down); lb/haproxy paused (outage 6.0 s, then 6.5 s)"],
+            {"web/nginx crashed", "lb/haproxy paused"},
+        ),
     ],
 )
 def test_only_takes_rows_and_columns_as_people_type_them(only, cells):
     assert cells_for(*only) == cells
+
+
+def test_only_takes_each_cell_by_the_name_that_the_grid_prints():
+    space = space_of()
+    for cell in cells_of(space):
+        selection = read_selection([f"{cell.row.label} {cell.column.title} (passed)"], space, Path("runs"))
+        assert selection.cells == [(cell.row.label, cell.column.stored_title)]
+
+
+@pytest.mark.parametrize(
+    "row", ["web/nginx: only php (active)", "lb (standby haproxy)", "lb → web: GET /orders/{id}"]
+)
+def test_only_takes_a_cell_whose_row_comes_from_the_map(row):
+    assert space_of(only=[f"{row} crashed (stays down)"]).selection.cells == [(row, "crashed")]
 
 
 def test_only_failed_takes_the_cells_that_failed_the_last_time():
@@ -378,6 +400,9 @@ def test_only_failed_takes_the_cells_that_failed_the_last_time():
         (["pasued"], "did you mean 'paused'"),
         (["lb/haproxy", "rebooted"], "a cell in common"),
         ([","], "rows, columns"),
+        (["lb/haproxy rebooted"], "a cell in common"),
+        (["web/nginx crashed; lb/haproxy pasued"], "given 'lb/haproxy pasued'.*its row and then its column"),
+        (["web/nginx crashed", "lb"], "'lb' beside a cell"),
     ],
 )
 def test_names_that_select_nothing_are_refused(only, message):

@@ -40,7 +40,7 @@ from .playing import as_text, finish, needs_ansible, play, with_absolute_paths
     "--only",
     multiple=True,
     metavar="NAMES",
-    help="Try only these rows and columns, or with `failed`, the cells that failed the last time.",
+    help="Try only these rows, columns or cells, or with `failed`, the cells that failed the last time.",
 )
 @click.option(
     "--since",

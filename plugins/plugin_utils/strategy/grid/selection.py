@@ -11,7 +11,8 @@ from typing import Annotated
 
 from pydantic import BaseModel, Field
 
-from ....module_utils.values import not_among
+from ....module_utils.mistake import Mistake
+from ....module_utils.values import not_among, quoted
 from ....module_utils.words import listed
 from . import format_13
 from .cell_id import Row
@@ -23,6 +24,10 @@ FORMER_FAILED = "broken"
 MAX_NAMED = 5
 PROGRAM = re.compile(r":\s*only\s+([^\s(]+)", re.IGNORECASE)
 """The part of a typed name that says which program of a unit is hit."""
+_ROLE_IN_UNIT = re.compile(r"(\S+) \((active|standby) (\S+)\)")
+_CALL = re.compile(r"(\S+) → (\S+): (.+)")
+_COMMA_BETWEEN_NAMES = re.compile(r",(?![^(]*\))")
+"""A comma in parentheses is part of a cell's result, as in `(outage 3.3 s, then 3.5 s)`."""
 Names = Annotated[list[str], Field(max_length=MAX_CELLS)]
 Titles = Mapping[str, str]
 """The present title of each column, by the one that files store."""
@@ -71,7 +76,7 @@ class Selection(BaseModel):
     def _missing_cells(self, grid: GridResults) -> list[tuple[str, str]]:
         present = set()
         for cell in grid.cells:
-            present |= {(cell.id.row.label, cell.column), (cell.id.row.whole.label, cell.column)}
+            present |= {(name, cell.column) for name in _covering_names(cell.id.row)}
         missing = [cell for cell in self.cells if cell not in present]
         # Releases up to 0.28.4 stored all failed cells, also those that `rows` and `columns` leave out.
         return [(row, column) for row, column in missing if self.has(format_13.row_of(row), column)]
@@ -84,7 +89,7 @@ def _covering_names(row: Row) -> set[str]:
 
 def names_in(given: Sequence[str]) -> list[str]:
     """Return the names in some arguments, each of which may have several with commas."""
-    names = (name.strip() for argument in given for name in argument.split(","))
+    names = (name.strip() for argument in given for name in _COMMA_BETWEEN_NAMES.split(argument))
     return [name for name in names if name]
 
 
@@ -101,21 +106,74 @@ def renamed(names: Sequence[str], titles: Titles) -> dict[str, str]:
 
 
 def select(names: Sequence[str], rows: Collection[Row], titles: Titles) -> Selection:
-    """Return the rows and columns with some names; raises a Mistake for one that the grid lacks."""
+    """Return the rows, columns or cells with some names; raises a Mistake for one that the grid lacks."""
     selected_rows: set[str] = set()
     selected_columns: set[str] = set()
+    selected_cells: set[tuple[str, str]] = set()
+    other_names = list(names)
     for name in names:
-        wanted = _comparable(name)
         named_rows = _rows_named(name, rows) or _program_rows(name, rows)
-        named_columns = [old for old, new in titles.items() if wanted in (_comparable(old), _comparable(new))]
+        named_columns = _columns_named(name, titles)
         if named_rows:
             selected_rows.update(row.label for row in named_rows)
         elif named_columns:
             selected_columns.update(named_columns)
-        elif wanted not in (FAILED, FORMER_FAILED):
+        elif _comparable(name) not in (FAILED, FORMER_FAILED):
+            selected_cells.update(_cells_in(name, rows, titles))
+            other_names.remove(name)
+    if selected_cells and other_names:  # a row or a column would silently rule out some of the cells
+        raise Mistake(
+            "only", given=f"{quoted(other_names[0])} beside a cell", allowed="cells, or else rows and columns"
+        )
+    return Selection(
+        rows=sorted(selected_rows), columns=sorted(selected_columns), cells=sorted(selected_cells)
+    )
+
+
+def _columns_named(name: str, titles: Titles) -> list[str]:
+    return [old for old, new in titles.items() if _comparable(name) in (_comparable(old), _comparable(new))]
+
+
+def _cells_in(text: str, rows: Collection[Row], titles: Titles) -> list[tuple[str, str]]:
+    """Return the cells in a finding's line, which has semicolons between them; raises a Mistake."""
+    cells = []
+    for name in text.strip("; ").split(";"):
+        named_cells = _cells_named(name, rows, titles)
+        if not named_cells:
             labels = dict.fromkeys(row.label for row in rows)
-            raise not_among("only", name, [*labels, *titles.values(), FAILED])
-    return Selection(rows=sorted(selected_rows), columns=sorted(selected_columns))
+            advice = "a cell is its row and then its column, and commas separate names"
+            raise not_among("only", name.strip(), [*labels, *titles.values(), FAILED], advice=advice)
+        cells += named_cells
+    return cells
+
+
+def _cells_named(name: str, rows: Collection[Row], titles: Titles) -> list[tuple[str, str]]:
+    """Return the cells that a name like `web/nginx crashed (stays down)` means. The result is optional."""
+    words = name.split()
+    ends = [place for place, word in enumerate(words) if word.startswith("(") and words[-1].endswith(")")]
+    for end in (len(words), *ends):
+        for start in range(1, end):
+            columns = _columns_named(" ".join(words[start:end]), titles)
+            named_rows = _rows_of_cell(" ".join(words[:start]), rows) if columns else []
+            if named_rows:
+                return [(row.label, columns[0]) for row in named_rows]
+    return []
+
+
+def _rows_of_cell(name: str, rows: Collection[Row]) -> list[Row]:
+    """Return the rows that the first part of a cell's name means. There, `web` is not also `web/nginx`."""
+    exact = [row for row in rows if _comparable(row.label) == _comparable(name)]
+    return exact or _rows_named(name, rows) or _program_rows(name, rows) or _rows_from_the_map(name, rows)
+
+
+def _rows_from_the_map(label: str, rows: Collection[Row]) -> list[Row]:
+    """Return the row of a call, or of a host with its role in one unit. Only their tiers are known yet."""
+    tiers = {row.tier for row in rows}
+    if (role := _ROLE_IN_UNIT.fullmatch(label)) and role[1] in tiers:
+        return [Row(tier=role[1], role=role[2], role_of=role[3])]
+    if (call := _CALL.fullmatch(label)) and not tiers.isdisjoint((call[1], call[2])):
+        return [Row(tier=call[1], peer=call[2], name=call[3])]
+    return []
 
 
 def _rows_named(name: str, rows: Collection[Row]) -> list[Row]:
