@@ -287,7 +287,7 @@ class InventoryModule(BaseInventoryPlugin):
             Display().warning(
                 source.located(Mistake("plugin", f"is missing; add the line `plugin: {PLUGIN}`"))
             )
-        for warning in (*source.warnings, *map(source.located, cluster_warnings(cluster, roles))):
+        for warning in (*source.warnings, *map(source.located, cluster_warnings(cluster, roles, folder))):
             Display().warning(warning)
         twin = None
         if cluster.site:

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find the parts of a `cluster.yml` that can have no effect."""
+"""Find the parts of a `cluster.yml` that can have no effect, or not the one that seems to be meant."""
 
 from __future__ import annotations
 
@@ -16,8 +16,11 @@ from .image import merged
 from .twin import LOGIN_PORT
 
 
-def cluster_warnings(cluster: Cluster, roles: Mapping[str, Path]) -> Iterator[Mistake]:
-    """Yield a warning for each such part; `roles` are the folders of the systems."""
+def cluster_warnings(
+    cluster: Cluster, roles: Mapping[str, Path], folder: Path | None = None
+) -> Iterator[Mistake]:
+    """Yield a warning for each such part; `roles` are the folders of the systems, and `folder` the file's."""
+    yield from _image_warnings(cluster, folder)
     nodes, latency = cluster.node_specs(), cluster.network_latency
     for i, node in enumerate(nodes):
         systems = cluster.applications if node.applications is None else node.applications
@@ -42,3 +45,12 @@ def cluster_warnings(cluster: Cluster, roles: Mapping[str, Path]) -> Iterator[Mi
     elif latency and latency.min == latency.max:
         for key in sorted(latency.model_fields_set & {"seed", "symmetrical"}):
             yield no_effect(f"network_latency.{key}", "min and max are equal")
+
+
+def _image_warnings(cluster: Cluster, folder: Path | None) -> Iterator[Mistake]:
+    images = {"image": cluster.image}
+    images |= {f"group_image.{group}": image for group, image in cluster.group_image.items()}
+    images |= {f"nodes[{place}].image": node.image for place, node in enumerate(cluster.nodes)}
+    for key, image in images.items():
+        for warning in image.warnings(folder):
+            yield warning.under(key)

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Iterable, Iterator
 from pathlib import Path
@@ -22,6 +23,9 @@ Target = Annotated[str, BeforeValidator(text(r"(/[^/\n]+)+", "the absolute path 
 HostImage = Annotated[
     str, BeforeValidator(text(r"[^\s-][^\n\0]{0,1000}", "the name of an image, or the path of a tar file"))
 ]
+_OTHER_FILE = re.compile(
+    r"[^:@]*\.(qcow2?|img|raw|vmdk|vdi|vhdx?|ova|box|iso|squashfs|sif|zip)(\.(gz|xz|zst|bz2))?", re.IGNORECASE
+)
 BASES = {"from", "release"}
 """The keys that choose a node's distribution; each replaces the other."""
 
@@ -75,6 +79,19 @@ class Image(HandWritten):
             return
         if not (path.is_file() or (transport == "oci" and path.is_dir())):
             yield Mistake("from", given=repr(name), allowed=f"an existing file, relative to {folder}")
+
+    def warnings(self, folder: Path | None) -> Iterator[Mistake]:
+        """Yield a warning if `from` seems to mean a file, but counts as a name. Call this after `locate`."""
+        name = self.from_ or ""
+        if is_root_archive(name) or name.partition(":")[0] in FILES:
+            return
+        is_local_file = folder is not None and os.path.isfile(folder / name)  # noqa: PTH113  # never raises
+        if is_local_file or _OTHER_FILE.fullmatch(name):
+            yield Mistake(
+                "from",
+                f"{name!r} is no tar file, so it is taken as the name of an image in a registry",
+                advice="a file must be a root file system, with a name that ends like .tar or .tar.gz",
+            )
 
     @property
     def given(self) -> dict[str, Any]:

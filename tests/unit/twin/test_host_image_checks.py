@@ -10,6 +10,9 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.monitor.plain_exporter import traffic_metrics
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.cluster_warnings import (
+    cluster_warnings,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import parse_cluster
 from ansible_collections.foundation.testbed.plugins.plugin_utils.images.origin import find_host_image
 from ansible_collections.foundation.testbed.plugins.plugin_utils.images.store import Store
@@ -67,6 +70,29 @@ def test_an_image_that_could_not_take_effect_is_one_error(tmp_path, keys, key):
     with pytest.raises(InputError) as refusal:
         images(tmp_path, **keys)
     assert [mistake.key for mistake in refusal.value.mistakes] == [key]
+
+
+def warned_keys(folder, **keys):
+    cluster = parse_cluster(TWIN | keys, "c", set(), folder)
+    return [warning.key for warning in cluster_warnings(cluster, {}, folder)]
+
+
+@pytest.mark.parametrize("name", ["base.qcow2", "images/Base.img.xz", "rootfs"])
+def test_a_file_that_is_taken_as_the_name_of_an_image_gets_a_warning(tmp_path, name):
+    (tmp_path / "rootfs").touch()
+    assert warned_keys(tmp_path, image={"from": name}) == ["image.from"]
+    assert warned_keys(tmp_path, group_image={"db": {"from": name}}) == ["group_image.db.from"]
+    assert warned_keys(tmp_path, nodes=[{"name": "a", "image": {"from": name}}]) == ["nodes[0].image.from"]
+
+
+@pytest.mark.parametrize(
+    "name", ["ubuntu:24.04", "base:1.img", "rocky-host", "root.tar", "oci-archive:a.img"]
+)
+def test_an_image_or_an_archive_gets_no_warning_even_beside_a_folder_of_its_name(tmp_path, name):
+    (tmp_path / "rocky-host").mkdir()
+    (tmp_path / "root.tar").touch()
+    (tmp_path / "a.img").touch()
+    assert warned_keys(tmp_path, image={"from": name}) == []
 
 
 def write_root(root, files):
