@@ -17,6 +17,7 @@ from typing import Any
 from ..cluster.twin import Repository
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
+from ..twin.inventory_errors import without_noise
 from ..users_ansible import variables
 from ..users_ansible.installation import UsersAnsible
 from ..users_ansible.variables import PLAIN_RUN, link_variable_folders
@@ -102,8 +103,9 @@ class UsersInventory:
             done = self.ansible.run([str(self.ansible.program), *self.arguments, str(playbook)], environment)
             texts = [file.read_text(encoding="utf-8") for file in folder.glob("*.login")]
         if done.returncode and (needs_all or not texts):
-            errors = re.findall(r"^fatal: .*", done.stdout, re.MULTILINE) or done.stderr.splitlines()
-            shown = [printable(line, 500) for line in errors[-10:] if line.strip()]
+            errors = re.findall(r"^fatal: .*", done.stdout, re.MULTILINE)
+            errors = errors or list(filter(str.strip, without_noise(done.stderr).splitlines()))
+            shown = [printable(line, 500) for line in errors[-10:]]
             raise InputError([f"Your Ansible cannot log in to the hosts of {self.sources[0]}:", *shown])
         # Variables may start at `playbook_dir`.
         home = json.dumps(str(self.ansible.folder))[1:-1]

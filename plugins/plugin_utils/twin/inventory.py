@@ -14,15 +14,17 @@ import os
 import re
 import shlex
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.mistake import Mistake
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
 from ..users_ansible import inventory_probe
-from ..users_ansible.installation import UsersAnsible
+from ..users_ansible.installation import AnsibleFailed, UsersAnsible
 from ..users_ansible.vault import VaultPassword, vault_environment
+from .inventory_errors import unknown_plugin, without_noise
 
 LOCAL_NAMES = ("localhost", "127.0.0.1", "::1")
 Listing = Mapping[str, Any]
@@ -122,6 +124,11 @@ def read_inventory(
         done = ansible.run(command, environment)
         record = json.loads(record_file.read_text(encoding="utf-8") or "{}")
         if done.returncode or not record.get("parsed_sources"):
+            unparsed = record.get("unparsed_sources", ())
+            unknown = _unknown_plugins(unparsed, done.stderr, ansible.folder)
+            if unknown and len(unknown) == len(unparsed):
+                raise AnsibleFailed(Path(program).name, ansible.folder, list(map(str, unknown.values())))
+            done.stderr = without_noise(done.stderr)
             raise ansible.failure(program, done)
         listing = json.loads(listing_file.read_text(encoding="utf-8"))
     variables = listing.pop("_meta", {}).get("hostvars", {})
@@ -145,14 +152,28 @@ def _place_probe(folder: Path, ansible: UsersAnsible) -> Path:
     return record_file
 
 
+def _unknown_plugins(unparsed_sources: Sequence[str], stderr: str, folder: Path) -> dict[str, Mistake]:
+    """Return a mistake for each source that names a plugin which the user's Ansible lacks."""
+    mistakes = {}
+    for source in unparsed_sources:
+        if mistake := unknown_plugin(source, stderr):
+            mistakes[source] = replace(mistake, file=_short_path(source, folder))
+    return mistakes
+
+
+def _short_path(source: str, folder: Path) -> str:
+    return printable(source.removeprefix(f"{folder.resolve()}/"))
+
+
 def _warnings(unparsed_sources: Sequence[str], stderr: str, folder: Path) -> Iterator[str]:
     """Yield a sentence on each skipped part. Ansible's reason for a whole file may quote a secret in it."""
+    unknown = _unknown_plugins(unparsed_sources, stderr, folder)
     for source in unparsed_sources:
-        name = printable(source.removeprefix(f"{folder.resolve()}/"))
-        yield (
-            f"Ansible cannot parse {name} as an inventory, so its hosts and variables may be missing. "
-            f"To see why, run: ansible-inventory --graph --inventory {shlex.quote(name)}"
+        name = _short_path(source, folder)
+        why = unknown.get(
+            source, f"To see why, run: ansible-inventory --graph --inventory {shlex.quote(name)}"
         )
+        yield f"Ansible cannot parse {name} as an inventory, so its hosts and variables may be missing. {why}"
     for warning in _SKIPPING.findall(stderr):
         yield f"Ansible warns about the inventory: {printable(' '.join(warning.split()))}"
 
