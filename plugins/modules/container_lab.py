@@ -108,6 +108,7 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.agent.ansible_module import testbed_module
+from ..module_utils.containers.apparmor import missing_namespace_warning
 from ..module_utils.containers.copies import remove_copies
 from ..module_utils.containers.kept_state import remove_kept_state
 from ..module_utils.containers.lab import Lab, NodesNotStarted
@@ -142,6 +143,9 @@ def make_present(module: AnsibleModule, lab: Lab, record: LabRecord) -> dict:
     began = time.monotonic()
     lab.ensure(specs, module.params["subnet"], module.params["timeout_s"])
     record.write(wanted)
+    is_twin = any(spec.site for spec in specs)
+    if is_twin and (warning := missing_namespace_warning(lab.paths.testbed_id)):
+        module.warn(warning)
     for spec in specs:
         if spec.name in change.keep and Node(lab.paths, spec.name).set_limits(spec.limits):
             result["changed"] = True

@@ -8,9 +8,11 @@ This machine's profiles attach by path, also inside a container. A process in an
 from __future__ import annotations
 
 import contextlib
+import os
 from pathlib import Path
 
 NAMESPACES = Path("/sys/kernel/security/apparmor/policy/namespaces")
+SWITCH = Path("/sys/module/apparmor/parameters/enabled")
 
 
 def _name(testbed_id: str) -> str:
@@ -29,6 +31,21 @@ def ensure(testbed_id: str) -> list[str]:
     return [
         f"printf 'changeprofile :{_name(testbed_id)}:unconfined' > /proc/self/attr/apparmor/current || true"
     ]
+
+
+def missing_namespace_warning(testbed_id: str) -> str:
+    """Return a warning if this machine has AppArmor, but a started twin has no namespace; else nothing."""
+    try:
+        is_enabled = SWITCH.read_text(encoding="utf-8").startswith("Y")
+    except OSError:
+        return ""  # this kernel has no AppArmor
+    if not is_enabled or os.path.isdir(NAMESPACES / _name(testbed_id)):  # noqa: PTH112  # never raises
+        return ""
+    return (
+        f"The twin has no AppArmor namespace, as none could be created in {NAMESPACES}. "
+        "So this machine's profiles also confine the programs of its hosts. If a server cannot read its "
+        "files, unload its profile on this machine: apparmor_parser --remove /etc/apparmor.d/FILE"
+    )
 
 
 def remove(testbed_id: str) -> None:
