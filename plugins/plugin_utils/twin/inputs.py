@@ -13,6 +13,7 @@ from pathlib import Path
 from ...module_utils.mistake import Mistake
 from ...module_utils.values import not_among
 from ...module_utils.words import listed
+from ..cluster.inventory_names import usable_groups
 from ..cluster.repository_checksum import MAX_READ_BYTES, source_files
 from ..cluster.twin_hosts import TwinLab
 from ..inputs.validation import InputError, Source
@@ -73,7 +74,7 @@ def _contradictions(lab: TwinLab, inventory: SiteInventory) -> Iterator[Mistake]
         if node.name not in inventory.hosts:
             yield not_among(f"nodes[{place}].name", node.name, inventory.hosts, ", the inventory's hosts")
             continue
-        groups = inventory.groups_of(node.name)
+        groups = usable_groups(inventory.groups_of(node.name))
         if set(groups) != set(node.groups):
             given = ", ".join(node.groups)
             allowed = ", ".join(groups)

@@ -32,6 +32,7 @@ from ansible_collections.foundation.testbed.tests.support.surveys import (
     cluster_text,
     interfaces_of,
     inventory_of,
+    marks_of,
     proposed,
     role,
 )
@@ -58,6 +59,64 @@ from hypothesis import strategies as st
 )
 def test_a_host_keeps_its_address_or_gets_a_free_one_beside_the_others(name, variables, expected):
     assert interfaces_of({name: variables, "b": TWO["b"]})[name] == {"eth0": expected}
+
+
+PUBLIC_LOGIN = {"ansible_host": "198.51.100.17", "private_ip_address": "172.31.4.10"}
+OF_EC2 = {"instance_id": "i-00000000000000a00"}
+
+
+@pytest.mark.parametrize(
+    "variables",
+    [
+        PUBLIC_LOGIN | OF_EC2,
+        PUBLIC_LOGIN | {"ec2_id": "i-00000a00"},
+        {"public_ip_address": "198.51.100.17", "private_ip_address": "172.31.4.10", **OF_EC2},
+        PUBLIC_LOGIN | {"id": "/subscriptions/0/resourceGroups/shop"},
+        PUBLIC_LOGIN | {"networkInterfaces": [{"accessConfigs": [{"natIP": "198.51.100.17"}]}]},
+        PUBLIC_LOGIN | {"id": "ocid1.instance.oc1.a"},
+        PUBLIC_LOGIN | {"openstack": {"addresses": {"shop": [{"OS-EXT-IPS:type": "floating"}]}}},
+    ],
+)
+def test_in_a_cloud_that_translates_addresses_the_private_one_has_the_default_route(variables):
+    cluster = cluster_of({"a": variables})
+    assert list(cluster["nodes"][0]["interfaces"].items()) == [
+        ("eth0", "172.31.4.10"),
+        ("eth1", "198.51.100.17"),
+    ]
+    assert cluster["twin"]["networks"][0] == {"subnet": "172.31.4.0/24"}
+    assert marks_of({"a": variables}) == [""]
+
+
+def test_the_interface_that_a_role_names_is_never_that_of_a_translated_address():
+    named = interfaces_of(
+        {"a": PUBLIC_LOGIN | OF_EC2}, texts=role(template="{{ ansible_ens5.ipv4.address }}")
+    )
+    assert list(named["a"].items()) == [("ens5", "172.31.4.10"), ("eth1", "198.51.100.17")]
+
+
+def test_elsewhere_the_public_address_keeps_the_default_route_with_a_mark():
+    assert interfaces_of({"a": PUBLIC_LOGIN})["a"] == {"eth0": "198.51.100.17", "eth1": "172.31.4.10"}
+    assert marks_of({"a": PUBLIC_LOGIN}) == ["guessed default route: eth0"]
+    assert marks_of({"a": {"ansible_host": "198.51.100.17", **OF_EC2}}) == [""]
+
+
+@pytest.mark.parametrize("pattern", ["web", "role_Web*"])
+def test_a_group_whose_name_does_not_fit_stays_out_of_cluster_yml_with_a_warning(pattern):
+    site = {"site.yml": f"- {{hosts: {pattern}, tasks: [ping: {{}}]}}"}
+    proposal = proposed(texts=site, groups={"web": ["a", "b"], "role_Web Server": ["a", "b"]})
+    cluster = parse_cluster(yaml.safe_load(cluster_text(proposal)), "cluster.yml", {"site"})
+    assert cluster.node_groups() == {"web": ["a", "b"]}
+    assert any("'role_Web Server'" in warning for warning in proposal.warnings)
+
+
+def test_a_host_whose_name_does_not_fit_is_left_out_only_if_no_play_uses_it():
+    hosts = {**TWO, "Core Switch": {}}
+    groups = {"web": ["a", "b"], "switches": ["Core Switch"]}
+    proposal = proposed(hosts, texts={"site.yml": "- {hosts: web, tasks: []}"}, groups=groups)
+    assert [host.name for host in proposal.hosts] == ["a", "b"]
+    assert any("'Core Switch'" in warning for warning in proposal.warnings)
+    with pytest.raises(InputError, match="--inventory: given the host 'Core Switch'"):
+        proposed(hosts, groups=groups)
 
 
 def test_hosts_behind_one_forwarded_address_get_their_own():

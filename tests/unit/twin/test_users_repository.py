@@ -9,6 +9,7 @@ import os
 import subprocess
 import sys
 from pathlib import Path
+from unittest import mock
 
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
@@ -24,7 +25,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.project.node_ac
     environment,
     is_twin,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.twin import entering
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin import entering, inputs
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.inventory import (
     SiteInventory,
     read_inventory,
@@ -171,6 +172,18 @@ def test_the_copy_of_an_inventory_has_its_own_variables_and_order_but_nothing_of
     assert copy["groups"]["web"] == {"hosts": ["w2", "w1"], "children": [], "vars": {"port": 80}}
     assert "hidden" not in json.dumps(copy)
     assert not (home / "ansible.log").exists()
+
+
+def test_up_needs_every_group_in_cluster_yml_except_one_whose_name_does_not_fit():
+    groups = {"web": {"hosts": ["w1"]}, "role_Web Server": {"hosts": ["w1"]}}
+    inventory = SiteInventory({"all": {"children": list(groups)}, **groups}, {})
+
+    def problems(*listed):
+        lab = mock.Mock(cluster=twin_of({"name": "w1", "groups": list(listed)}))
+        return [mistake.key for mistake in inputs._contradictions(lab, inventory)]
+
+    assert (problems("web"), problems()) == ([], ["nodes[0].groups"])
+    assert "role_Web Server" in inventory.copy_for(["w1"])["groups"]
 
 
 def test_only_hosts_that_ssh_would_not_find_in_the_twin_get_other_settings():

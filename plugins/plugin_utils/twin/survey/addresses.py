@@ -11,6 +11,7 @@ from dataclasses import dataclass, replace
 from ipaddress import IPv4Address, IPv4Interface
 
 from ....module_utils.lab.site_node import OUTSIDE_ADDRESS
+from .clouds import is_private, translates_public_addresses
 from .hosts import Host
 from .variables import words_of
 
@@ -40,6 +41,8 @@ class OwnAddress:
     is_guess: bool = False
     """Whether it may be another machine's, or that of another environment."""
     is_from_vagrant: bool = False
+    is_translated: bool = False
+    """Whether a cloud maps it to a private address, so that the real host has it on no interface."""
 
 
 @dataclass(frozen=True)
@@ -132,9 +135,16 @@ def own_addresses(
     for host in hosts:
         names = [name for name in names_of(host) if name == host.name or name_uses[name] == 1]
         of_host = [hint for name in names for hint in hints if hint.name == name]
-        own[host.name] = _with_hint(own[host.name], of_host, taken)
+        own[host.name] = _mark_translated(host, _with_hint(own[host.name], of_host, taken))
         taken.update(known.address for known in own[host.name])
     return own
+
+
+def _mark_translated(host: Host, addresses: list[OwnAddress]) -> list[OwnAddress]:
+    has_both_kinds = len({is_private(own.address) for own in addresses}) > 1
+    if not (has_both_kinds and translates_public_addresses(host)):
+        return addresses
+    return [replace(own, is_translated=not is_private(own.address)) for own in addresses]
 
 
 def _with_hint(known: list[OwnAddress], hints: Sequence[Hint], taken: Collection[object]) -> list[OwnAddress]:

@@ -9,13 +9,14 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import Enum
 from ipaddress import IPv4Address, IPv4Interface, IPv4Network, IPv6Address
-from itertools import chain
+from itertools import chain, count
 from typing import NamedTuple
 
 from ...cluster.twin import MAX_NETWORKS
 from ..logins import CLEARED_VARIABLES
 from . import interfaces
 from .addresses import OwnAddress, addresses_in, as_address, gateways_of, login_target, own_addresses
+from .clouds import is_private
 from .floating import Instance, Placement, as_ipv6, floating_of, instances_of, sources_of
 from .hosts import Host, one_of_each_kind
 from .interfaces import Evidence, Use
@@ -44,6 +45,7 @@ class Doubt(Enum):
     MADE_UP = "made up"
     ADDRESS = "guessed address"
     NAME = "guessed name"
+    ROUTE = "guessed default route"
 
 
 class Interface(NamedTuple):
@@ -103,15 +105,17 @@ def lay_out(hosts: Sequence[Host], left_out: Sequence[Host], around: Surrounding
         mentioned.update(IPv4Interface(own.address) for own in of_host)
 
     known = list(floating)
+    translated: set[IPv4Address] = set()
     for host in hosts:
         known += [own.address for own in by_host[host.name]]
+        translated.update(own.address for own in by_host[host.name] if own.is_translated)
     unaddressed = [host for host in hosts if not by_host[host.name]]
     plan = _Plan(networks_around(known, mentioned, len(unaddressed)), mentioned, floating, around)
     if not plan.networks:
         plan.networks.append(
             _likeliest_network(used, mentioned, len(hosts)) or plan.spare_network(len(hosts))
         )
-    population = Counter(map(plan.network_of, known))
+    population = Counter(plan.network_of(address) for address in known if address not in translated)
     of_floating = {plan.network_of(address) for address in floating}
     plan.networks.sort(
         key=lambda network: NetworkRank(
@@ -124,7 +128,9 @@ def lay_out(hosts: Sequence[Host], left_out: Sequence[Host], around: Surrounding
     named = {}
     for host in hosts:
         addresses = plan.complete(by_host[host.name], floating_by_host[host.name])
-        named[host.name] = plan.name(addresses, uses[host], site_uses)
+        on_interfaces = [own for own in addresses if not own.is_translated]
+        named[host.name] = plan.name(on_interfaces, uses[host], site_uses)
+        named[host.name] |= _name_translated(addresses, {*named[host.name], *(use.name for use in site_uses)})
     needed = {*known, *(one.ip for one in used if one.network.prefixlen == 32)}
     return replace(plan.finish(named, gateways_of(hosts), needed), ipv6=_ipv6_addresses(hosts, placements))
 
@@ -132,6 +138,23 @@ def lay_out(hosts: Sequence[Host], left_out: Sequence[Host], around: Surrounding
 def _floating_addresses(placements: Sequence[Placement], logins: Collection[object]) -> list[IPv4Address]:
     addresses = (placement.address for placement in placements)
     return list(dict.fromkeys(address for address in addresses if address and address not in logins))
+
+
+def _name_translated(addresses: Sequence[OwnAddress], taken: Collection[str]) -> dict[str, Interface]:
+    """Return an extra interface for each translated address, as the twin's routers translate nothing."""
+    names = (f"eth{number}" for number in count(1) if f"eth{number}" not in taken)
+    return {
+        next(names): Interface(own.address, [Doubt.ADDRESS] if own.is_guess else [])
+        for own in addresses
+        if own.is_translated
+    }
+
+
+def _may_be_translated(first: OwnAddress, addresses: Sequence[OwnAddress]) -> bool:
+    """Return whether a host's first address is public, although its default route may use a private one."""
+    if first.is_from_vagrant or is_private(first.address):
+        return False
+    return any(is_private(own.address) and own.variable for own in addresses)
 
 
 class _Plan:
@@ -200,6 +223,8 @@ class _Plan:
             is_default = all(use.name != naming.name for use in uses)
             if (naming.is_guess and uses) or (needs_unknown_name and is_default):
                 doubts.append(Doubt.NAME)
+            if own is addresses[0] and _may_be_translated(own, addresses):
+                doubts.append(Doubt.ROUTE)
             named[naming.name] = Interface(own.address, doubts)
         for name in interfaces.ranked_names([use for use in uses if use.evidence > Evidence.TEXT]):
             if name not in named and name not in self._spare_by_name and len(self.networks) < MAX_NETWORKS:

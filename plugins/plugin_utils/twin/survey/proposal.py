@@ -8,7 +8,9 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from ....module_utils.mistake import Mistake
+from ....module_utils.values import quoted
 from ....module_utils.words import counted, size
+from ...cluster.inventory_names import group_warnings, host_name_problem
 from ...inputs.validation import InputError
 from . import obstacles
 from .addresses import aliases_of, login_target, names_of
@@ -62,8 +64,14 @@ class Proposal:
 
 def propose(survey: Survey, hosts_per_group: int | None = None) -> Proposal:
     """Return the twin of a site; raises InputError if the site has no hosts, or too many."""
-    hosts = cut_down(survey.hosts, hosts_per_group) if hosts_per_group else list(survey.hosts)
+    misnamed = [host for host in survey.hosts if not host.plays and host_name_problem(host.name)]
+    # If all hosts are such, the error should be about their names, and not about an empty inventory.
+    hosts = [host for host in survey.hosts if host not in misnamed] or misnamed
+    if hosts_per_group:
+        hosts = cut_down(hosts, hosts_per_group)
     _check_count(len(hosts), hosts_per_group)
+    if problems := list(filter(None, (host_name_problem(host.name) for host in hosts))):
+        raise InputError(problems)
     chosen = set(hosts)
     left_out = [host for host in survey.hosts if host not in chosen]
     layout = lay_out(hosts, left_out, survey.around)
@@ -87,6 +95,7 @@ def propose(survey: Survey, hosts_per_group: int | None = None) -> Proposal:
         *obstacles.shared_machines(hosts),
         *obstacles.missing_python("interpreter_python in ansible.cfg", survey.default_python, release),
         *kernel,
+        *_name_warnings(hosts, misnamed),
         *_gaps(hosts, users),
         *_missing_addresses(layout, survey.around, left_out),
         *_download_warnings(downloads, unreachable_repositories(kinds, own_names)),
@@ -126,6 +135,15 @@ def _memory_warning(count: int, memory_bytes: int) -> Iterator[str]:
         yield (
             f"{counted(count, 'host')} need about {size(needed)} of memory, and this machine has "
             f"{size(memory_bytes)}. Remove nodes, or start again with --hosts-per-group 2."
+        )
+
+
+def _name_warnings(hosts: Sequence[Host], misnamed: Sequence[Host]) -> Iterator[str]:
+    yield from group_warnings(group for host in hosts for group in host.groups)
+    if misnamed:
+        yield (
+            f"The twin leaves out {few([quoted(host.name) for host in misnamed])}: "
+            "no play uses such a host, and cluster.yml does not take its name."
         )
 
 

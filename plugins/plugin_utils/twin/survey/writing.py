@@ -11,6 +11,7 @@ from typing import Any
 import yaml
 
 from ....module_utils.words import printable
+from ...cluster.inventory_names import usable_groups
 from ...system.url_request import URL_ALONE
 from ..load_proposal import http_load
 from ..open_line import OPEN_LOAD, OPEN_UNITS
@@ -133,8 +134,8 @@ def _node_line(host: Host, proposal: Proposal) -> str:
     interfaces = proposal.layout.interfaces[host.name]
     addresses = ", ".join(f"{scalar(name)}: {interface.address}" for name, interface in interfaces.items())
     keys = [f"name: {scalar(host.name)}", f"interfaces: {{{addresses}}}"]
-    if host.groups:
-        keys.append(f"groups: {flow_list(host.groups)}")
+    if groups := usable_groups(host.groups):
+        keys.append(f"groups: {flow_list(groups)}")
     if aliases := proposal.aliases[host.name]:
         keys.append(f"aliases: {flow_list(aliases)}")
     marks = []
