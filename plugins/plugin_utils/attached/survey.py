@@ -15,13 +15,15 @@ from typing import NamedTuple
 
 from ...module_utils.checks.floating import floating_among
 from ...module_utils.remote_shell import framed, unframed
+from ..cluster.inventory_names import usable_groups
 from ..inputs.validation import InputError
 from ..twin.running import Unit, short_unit
 from ..twin.tier_proposal import propose_managed, propose_tiers, with_managed
+from .site_names import read_names, search_command
 
 WEB_PORTS = (443, 80)  # beside 443, port 80 often only redirects
 LOOK = (
-    "PATH=$PATH:/usr/sbin:/sbin; grep -h ' 0A ' /proc/net/tcp /proc/net/tcp6; "
+    f"PATH=$PATH:/usr/sbin:/sbin; {search_command()}; grep -h ' 0A ' /proc/net/tcp /proc/net/tcp6; "
     "ip -o -4 address show scope global | cat && "
     "systemctl list-units --type=service --state=running --full --plain --no-legend | cat && "
     "systemctl list-unit-files --type=service --state=disabled --full --no-legend | cat"
@@ -49,6 +51,8 @@ class RunningHost:
     ports: frozenset[int]
     disabled: frozenset[str] = frozenset()
     """The installed services that do not start at boot."""
+    site_names: Sequence[str] = ()
+    """The names that its web servers answer to."""
 
 
 class SenderRank(NamedTuple):
@@ -78,7 +82,7 @@ def read_host(groups: Sequence[str], outputs: Sequence[str]) -> RunningHost:
     ports = re.findall(r"^ *\d+: [0-9A-F]+:([0-9A-F]{4}) \S+ 0A ", text, re.MULTILINE)
     reached = connection.split()[2:3]  # the server's address in $SSH_CONNECTION
     return RunningHost(
-        groups=[group for group in groups if group != "ungrouped"],
+        groups=[group for group in usable_groups(groups) if group != "ungrouped"],
         fixed=sorted(first.values(), key=lambda address: address not in reached),
         floating=floating_among(addresses, first.values(), ()),
         services=[name for name in services if not _is_housekeeping(name)],
@@ -86,6 +90,7 @@ def read_host(groups: Sequence[str], outputs: Sequence[str]) -> RunningHost:
         disabled=frozenset(
             map(short_unit, re.findall(r"^(\S{1,200}\.service) +disabled\b", text, re.MULTILINE))
         ),
+        site_names=read_names(text, services),
     )
 
 
@@ -162,3 +167,14 @@ def guess_url(hosts: Mapping[str, RunningHost]) -> str:
             if host.floating and port in host.ports:
                 return f"{'https' if port == 443 else 'http'}://{host.floating[0]}/"
     return ""
+
+
+def guess_site_names(hosts: Mapping[str, RunningHost]) -> list[str]:
+    """Return the names that a request may need as its `Host`, the likeliest first.
+
+    A server chooses its site by that header, and the bare address often gets only a default page. The names
+    at the floating address come first. A balancer may have none, and pass the header on to a tier behind it.
+    """
+    at_entrance = [name for host in hosts.values() if host.floating for name in host.site_names]
+    hosts_with_name = Counter(name for host in hosts.values() for name in host.site_names)
+    return sorted(hosts_with_name, key=lambda name: (name not in at_entrance, -hosts_with_name[name]))

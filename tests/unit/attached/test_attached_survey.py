@@ -4,12 +4,14 @@
 
 from __future__ import annotations
 
+import subprocess
 import sys
 from pathlib import Path
 
 import pytest
+import yaml
 from ansible.template import Templar, trust_as_template
-from ansible_collections.foundation.testbed.plugins.plugin_utils.attached import survey
+from ansible_collections.foundation.testbed.plugins.plugin_utils.attached import site_names, survey
 from ansible_collections.foundation.testbed.plugins.plugin_utils.attached.logins import (
     Login,
     UsersInventory,
@@ -47,6 +49,82 @@ def test_the_proposal_leaves_out_shared_addresses_and_what_carries_the_login():
     assert survey.choose_sender({"ci": host("ci", ["10.1.0.9"]), **hosts}) == "ci"
 
 
+def site_lines(folder, **files):
+    for name, text in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(text)
+    command = ["sh", "-c", site_names.search_command(str(folder))]
+    return subprocess.run(command, capture_output=True, text=True, check=True).stdout
+
+
+@pytest.mark.parametrize(
+    ("service", "file", "text"),
+    [
+        ("nginx", "nginx/sites-enabled/shop", "server_name _;\n\tserver_name *.a.org shop.example.com;"),
+        ("nginx", "nginx/conf.d/a.conf", "server { server_name shop.example.com; } # old.example.com"),
+        (
+            "apache2",
+            "apache2/sites-enabled/a.conf",
+            "#ServerName www.example.com\nServerName shop.example.com",
+        ),
+        (
+            "haproxy",
+            "haproxy/haproxy.cfg",
+            "acl shop hdr(Host) -i shop.example.com\nserver a a.example.com:80",
+        ),
+        ("caddy", "caddy/Caddyfile", "https://shop.example.com {\n  reverse_proxy a.example.com {\n }\n}"),
+    ],
+)
+def test_the_name_of_a_site_comes_from_the_enabled_settings_of_a_running_server(
+    tmp_path, service, file, text
+):
+    output = site_lines(tmp_path, **{file: text, "nginx/sites-available/old": "server_name old.example.com;"})
+    assert site_names.read_names(output, [service]) == ["shop.example.com"]
+    assert site_names.read_names(output, ["redis"]) == []
+
+
+def attach(folder, monkeypatch, groups=("web",), **lines):
+    """Return the files that `new --attach` writes for three hosts; each prints its further `lines`."""
+    logins = {}
+    for place, name in enumerate(["lb1", "web1", "web2"], 1):
+        output = [
+            "0: 00000000:0050 00000000:0000 0A ",
+            f"2: eth0 inet 10.1.0.{place}/24",
+            "2: eth0 inet 10.1.0.100/24" if name == "lb1" else "",
+            "nginx.service loaded active running",
+            lines.get(name, ""),
+        ]
+        logins[name] = Login(name, groups, place, "ssh", {}, ["", "\n".join(output)])
+    (folder / "hosts").write_text("\n".join(logins))
+    monkeypatch.setattr(UsersInventory, "logins", lambda *_arguments: logins)
+    monkeypatch.chdir(folder)
+    new_attached("site", TwinRequest(inventories=["hosts"]), None, lambda _line: None)
+    paths = ("inventories/site/cluster.yml", "roles/site/system.yml")
+    return [yaml.safe_load((folder / path).read_text()) for path in paths]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("names", "expected"),
+    [
+        ({}, None),
+        ({"web1": "web1.example.com shop.example.com", "web2": "shop.example.com"}, "shop.example.com"),
+        ({"lb1": "shop.example.com", "web1": "a.example.com", "web2": "a.example.com"}, "shop.example.com"),
+    ],
+)
+def test_the_guessed_load_asks_for_the_likeliest_name(tmp_path, monkeypatch, names, expected):
+    lines = {name: f"site of nginx: server_name {text};" for name, text in names.items()}
+    _cluster, system = attach(tmp_path, monkeypatch, **lines)
+    assert system["load"]["url"] == "http://10.1.0.100/"
+    assert system["load"].get("headers", {}).get("Host") == expected
+
+
+@pytest.mark.slow
+def test_a_group_whose_name_does_not_fit_stays_out_of_both_files(tmp_path, monkeypatch):
+    cluster, system = attach(tmp_path, monkeypatch, groups=["role_Web Server", "web"])
+    assert (cluster["nodes"][0]["groups"], list(system["units"])) == (["web"], ["web"])
+
+
 def test_a_floating_address_is_found_on_an_interface_of_its_own():
     lines = "2: eth0    inet 10.84.1.11/24 scope global\n3: vrrp.51    inet 10.84.1.10/24 scope global"
     read = survey.read_host(["lb"], ["10.0.2.2 5 10.84.1.11 22", lines])
@@ -56,7 +134,8 @@ def test_a_floating_address_is_found_on_an_interface_of_its_own():
 @given(st.text(), st.text())
 def test_whatever_a_host_prints_gives_only_plain_names(address, unit):
     read = host("web", [address], unit, reached=address)
-    assert not set("".join([*read.fixed, *read.floating, *read.services])) & set("{}'\" \n#")
+    names = site_names.read_names(f"site of nginx: {unit}", ["nginx"])
+    assert not set("".join([*read.fixed, *read.floating, *read.services, *names])) & set("{}'\" \n#")
 
 
 @pytest.mark.slow

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import os
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
@@ -19,9 +18,11 @@ from ...attached.logins import UsersInventory
 from ...attached.survey import RunningHost
 from ...cluster.attach import login_argument_problems
 from ...cluster.description import parse_cluster
+from ...cluster.inventory_names import group_warnings, host_name_problem
 from ...cluster.twin import Repository
 from ...inputs.validation import InputError
 from ...twin.inventory import read_inventory
+from ...twin.load_proposal import MAX_ALTERNATIVES, http_load
 from ...twin.survey.asking import roles_path
 from ...twin.survey.files import Files
 from ...twin.survey.request import TwinRequest, extra_variables, inventory_paths, program_path, project_folder
@@ -89,11 +90,20 @@ def new_attached(
     )
 
     inventory = UsersInventory.unlocked(ansible, repository)
-    with contextlib.suppress(AnsibleFailed):  # the logins need no listing, and report their own errors
+    listing_error = None
+    try:
         warnings += read_inventory(ansible, inventories, inventory.passwords).warnings
+    except AnsibleFailed as error:  # the logins need no listing, and report their own errors
+        listing_error = error
+    logins = inventory.logins(["all"], survey.COMMANDS)
+    if listing_error and not logins:
+        raise listing_error
+    warnings += group_warnings(group for login in logins.values() for group in login.groups)
     hosts = {}
-    for host, login in inventory.logins(["all"], survey.COMMANDS).items():
+    for host, login in logins.items():
         if login.transport == "ssh":
+            if problem := host_name_problem(host):
+                raise InputError(problem.with_advice("or leave it out with -- --limit"))
             hosts[host] = survey.read_host(login.groups, login.outputs)
         else:
             warnings.append(f"{host} is left out, as its connection is {login.transport} and not ssh.")
@@ -166,7 +176,18 @@ def _system_text(name: str, hosts: Mapping[str, RunningHost], load: str | None) 
     if load:
         line = load_line(load)
     elif url := survey.guess_url(hosts):
-        line = f"{load_line(url)} # FILL IN: a guess; any URL or command that uses the site will do"
+        line = _guessed_load(url, survey.guess_site_names(hosts))
     else:
         line = "# FILL IN: a URL or a command that fails if the site does\n# load: http://ADDRESS/"
     return SYSTEM.format(name=scalar(name), tiers="\n".join(tiers) or "  {}", load=line)
+
+
+def _guessed_load(url: str, site_names: Sequence[str]) -> str:
+    """Return the key `load` for a guessed URL, with the likeliest name as its `Host`."""
+    advice = "# FILL IN: a guess; any URL or command that uses the site will do"
+    if not site_names:
+        missing = "# The bare address may get only a default page. If so, add `headers: {Host: NAME}`."
+        return f"load: {http_load(url)} {advice}\n{missing}"
+    likeliest, *others = site_names
+    alternatives = [f"#   or: {http_load(url, name)}" for name in others[:MAX_ALTERNATIVES]]
+    return "\n".join([f"load: {http_load(url, likeliest)} {advice}", *alternatives])
