@@ -7,5 +7,6 @@ bugfixes:
   - The load no longer makes a paused MySQL or MariaDB block its address, and no longer fills the connection slots of a server whose writes wait.
   - Writes that Redis has evicted, or that a policy of RabbitMQ has expired, make a run ``unknown`` instead of counting as lost.
   - A Redis user needs no permission for ``PING`` or ``SELECT 0``.
+  - Two loads on the same database no longer remove each other's table when a run starts.
 minor_changes:
   - A verdict says if the load has tested only a quorum queue, and ``testbed up`` writes ``queue_arguments`` into the load that it proposes.

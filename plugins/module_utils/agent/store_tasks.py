@@ -12,7 +12,7 @@ from ..stores.connection import MissingDriver, Store
 from .lock import require_unlocked
 
 
-def create_place(check: bool, store: Store) -> dict[str, Any]:
+def create_place(check: bool, store: Store, places_of_run: list[str]) -> dict[str, Any]:
     """Create the table, key or queue of a run, and show that it takes a write."""
     require_unlocked()
     try:
@@ -20,7 +20,7 @@ def create_place(check: bool, store: Store) -> dict[str, Any]:
     except MissingDriver as missing:
         return {"error": str(missing), "lacks_driver": True}
     if not error:
-        places.remove_earlier(store)
+        places.remove_earlier(store, places_of_run)
     return {"changed": True, "error": error}
 
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 import fcntl
 import os
 import secrets
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from ..linux.files import read_json, write_json
 from ..paths import STORE_PLACES
@@ -63,13 +63,13 @@ def noted_places() -> Iterator[Store]:
     return filter(None, map(read_json, sorted(STORE_PLACES.glob("*.json"))))
 
 
-def remove_earlier(store: Store) -> None:
+def remove_earlier(store: Store, places_of_run: Collection[str]) -> None:
     """Remove what earlier runs have left in the same store, until the first error."""
     for earlier in noted_places():
         is_in_store = all(earlier[key] == store[key] for key in ("kind", "hosts", "database"))
         if (
             is_in_store
-            and earlier["place"] != store["place"]
+            and earlier["place"] not in places_of_run
             and remove({**store, "place": earlier["place"]})
         ):
             return

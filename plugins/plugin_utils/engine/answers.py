@@ -31,7 +31,7 @@ RETURNED = {
     "probe_ports": ("probes",),
     "served_names": ("names",),
     "create_place": ("error", "lacks_driver"),
-    "read_back": ("found", "error"),
+    "read_back": ("found", "drops", "error"),
     "remove_places": ("left",),
     "mark_second_wait": (),
     "resume_load": (),

@@ -41,8 +41,10 @@ def open_stores(run: Run, hosts: Hosts, user: User) -> bool:
 
 def _create(run: Run, hosts: Hosts, user: User, part: PlannedLoad) -> Refused | None:
     deadline_s = time.monotonic() + PATIENCE_S
+    places = [store_of(run.name, group[0])["place"] for group in run.plan.store_writers]
+    question = {"store": store_of(run.name, part), "places_of_run": places}
     while True:
-        answer = hosts.by_name[part.host].ask("create_place", {"store": store_of(run.name, part)})
+        answer = hosts.by_name[part.host].ask("create_place", question)
         error = problem_of(answer) or printable(answer.get("error") or "", 300)
         if not error:
             return None

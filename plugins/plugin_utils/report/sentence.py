@@ -95,7 +95,7 @@ def _broken(system: str, results: Results, faults: Sequence[PlannedFault]) -> st
         rest = f"; also, {listed(missed)}" if missed else ""
         return f"{system} missed {promises}: {wrong}{_blamed(results, faults)}{rest}."
     failed = [f"the check {check.name} failed" for check in results.checks if check.verdict == "fail"]
-    broken = [*failed, *missed] or results.reasons[:1]
+    broken = [*failed, *missed] or [reason.removesuffix(".") for reason in results.reasons[:1]]
     promises = "a criterion" if len(broken) == 1 else f"{len(broken)} criteria"
     return f"{system} missed {promises}{'' if failed else _while(faults)}: {listed(broken)}."
 

@@ -14,3 +14,14 @@ def test_many_writers_can_note_one_place_at_once(tmp_path, monkeypatch):
     with ThreadPoolExecutor(8) as pool:
         list(pool.map(places.note, [{"place": "testbed_1"}] * 400))
     assert [path.name for path in tmp_path.iterdir()] == ["testbed_1.json"]
+
+
+def test_a_load_removes_what_an_earlier_run_has_left_but_not_the_place_of_another_load(tmp_path, monkeypatch):
+    removed = []
+    store = {"kind": "mysql", "hosts": [["db", 3306]], "database": "shop"}
+    monkeypatch.setattr(places, "STORE_PLACES", tmp_path)
+    monkeypatch.setattr(places, "remove", lambda earlier: removed.append(earlier["place"]))
+    for place in ("earlier", "orders", "carts"):
+        places.note(store | {"place": place})
+    places.remove_earlier(store | {"place": "carts"}, ["orders", "carts"])
+    assert removed == ["earlier"]
