@@ -14,6 +14,7 @@ from dataclasses import dataclass, replace
 from typing import Any, Callable, Optional, TypeVar
 
 from . import quantities
+from .logins_in_text import without_passwords
 from .mistake import Mistake, mistakes_of_fault
 from .quantities import Units, percent
 from .words import BITS_PER_S, duration, plain, size
@@ -69,9 +70,9 @@ class Parameter:
 
 
 def quoted(value: object) -> str:
-    """Return the `repr` of a value, shortened to 80 characters."""
+    """Return the `repr` of a value, without any password, and shortened to 80 characters."""
     try:
-        text = repr(value)
+        text = without_passwords(repr(value))
     except (ValueError, RecursionError):  # thousands of digits, or thousands of nested lists
         text = f"a {type(value).__name__} too large to show"
     return text if len(text) <= 80 else text[:77] + "..."

@@ -11,10 +11,10 @@ from typing import Any, Callable
 from urllib.parse import quote
 
 from ..linux.files import read_json, write_json
+from ..logins_in_text import HIDDEN as HIDDEN
 from ..paths import CLIENT_VARIABLES
 from .client_settings import PROGRAM
 
-HIDDEN = "(hidden)"
 AS_WRITTEN = ("operations", "queue_arguments")
 """Settings in which `{variable: NAME}` is data for the server."""
 BY_NAME = ("headers", "environment")

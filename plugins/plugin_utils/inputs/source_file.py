@@ -15,6 +15,7 @@ from typing import Any
 
 import yaml
 
+from ...module_utils.logins_in_text import without_passwords
 from ...module_utils.mistake import Mistake
 from .secrets import is_secret
 from .text import TabLoader, read_text
@@ -26,6 +27,7 @@ MAX_VALUES = 100_000
 # PyYAML is recursive; without this limit, deep nesting would raise RecursionError at an arbitrary place.
 MAX_DEPTH = 100
 MAX_NUMBER_LENGTH = 200
+NEAR_PASSWORD = "a character on this line has a meaning in YAML; put the URL or the password in single quotes"
 _OCTAL_OR_BASE_60 = re.compile(r"[+-]?(0[0-9]{1,99}|[0-9]{1,99}:[0-9:.]{1,99})")
 
 
@@ -55,18 +57,34 @@ def _parsed(text: str, called: str) -> tuple[Any, Source]:
         mark = error.problem_mark or error.context_mark
         line = 1 if mark is None else mark.line + 1
         hint = _invisible_cause(text, line) or quoting_hint(text, error)
-        problem = f"{error.problem or error.context}{hint}"
+        problem = f"{_problem_of(error, text)}{hint}"
         raise InputError(Mistake(reason=f"is not valid YAML: {problem}", file=called, line=line)) from error
     except Exception as error:
         # PyYAML does not wrap errors of value constructors, such as those for 31 February or !!int x.
         reason = " ".join(str(error).split()) or "no details"
-        problem = f"holds a value that cannot be read: {type(error).__name__}: {reason}"
         line = loader.value_line if loader else 1
+        if _may_have_password(text, line - 1):
+            reason = NEAR_PASSWORD
+        problem = f"holds a value that cannot be read: {type(error).__name__}: {reason}"
         raise InputError(Mistake(reason=problem, file=called, line=line)) from error
     if loader.problems:
         raise InputError(replace(problem, file=called) for problem in loader.problems)
     warnings = map(Source(called, lines).located, _misread_numbers(root, (), loader))
     return data, Source(called, lines, list(warnings))
+
+
+def _problem_of(error: yaml.MarkedYAMLError, text: str) -> str:
+    """Return PyYAML's words, unless they quote a line with a password, such as the alias in `*secret`."""
+    problem = str(error.problem or error.context)
+    mark = error.problem_mark or error.context_mark
+    if mark and re.search("['\"]", problem) and _may_have_password(text, mark.line):
+        return NEAR_PASSWORD
+    return problem
+
+
+def _may_have_password(text: str, line_index: int) -> bool:
+    line = "".join(text.split("\n")[line_index : line_index + 1])
+    return without_passwords(line) != line
 
 
 def _invisible_cause(text: str, last_line: int) -> str:

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Explain a query or a command that YAML has cut short, because it stands unquoted between braces. Pure."""
+"""Explain a query, a command or a URL that YAML has cut short, as it is unquoted between braces. Pure."""
 
 from __future__ import annotations
 
@@ -12,16 +12,27 @@ import yaml
 
 from ...module_utils.mistake import Mistake
 
-TEXT_KEYS = ("command", "http", "log", "shell", "sql", "undo")
+TEXT_KEYS = ("command", "http", "log", "password", "sentinel_password", "shell", "sql", "undo", "url")
 _UNQUOTED = re.compile(rf"""[{{,]\s*({"|".join(TEXT_KEYS)}):\s+[^\s"'\[{{]""")
 
 
 def cut_texts(mapping: yaml.MappingNode) -> Iterator[Mistake]:
     """Yield a mistake with its line for each text whose rest has become a key without a value."""
-    for (key, value), (_rest, after) in pairwise(mapping.value if mapping.flow_style else ()):
-        if key.value in TEXT_KEYS and _is_plain(value) and _has_no_colon(after):
+    pairs = mapping.value if mapping.flow_style else []
+    for place, ((key, value), (_rest, after)) in enumerate(pairwise(pairs)):
+        if not (isinstance(value, yaml.ScalarNode) and _has_no_colon(after)):
+            continue
+        is_unquoted_text = key.value in TEXT_KEYS and _is_plain(value)
+        if is_unquoted_text or _ends_in_password(value.value, pairs[place + 1 :]):
             line = key.start_mark.line + 1
             yield Mistake(key.value, "ends at its first comma", advice=_advice(key.value), line=line)
+            return  # any later key may be a part of this text
+
+
+def _ends_in_password(text: str, later_pairs: list[tuple[yaml.Node, yaml.Node]]) -> bool:
+    """Whether a text is an address that was cut in its password, whose rest no error may quote as a key."""
+    has_rest_of_login = any("@" in str(key.value) for key, _value in later_pairs)
+    return "password=" in text.lower() or (":" in text and has_rest_of_login)
 
 
 def quoting_hint(text: str, error: yaml.MarkedYAMLError) -> str:

@@ -11,6 +11,7 @@ from typing import Any, TypeVar
 
 from pydantic import BaseModel, ValidationError
 
+from ...module_utils.logins_in_text import without_passwords
 from ...module_utils.mistake import Mistake, mistakes_in
 from ...module_utils.values import not_among, quoted, unknown_key
 
@@ -120,7 +121,7 @@ def key_text(loc: tuple[Any, ...]) -> str:
 def word(part: object) -> str:
     """Return a key unchanged, or quoted if it is empty, long, not printable or not a string."""
     fits = isinstance(part, str) and part and part.isprintable() and len(part) <= 80
-    return str(part) if fits else quoted(part)
+    return without_passwords(str(part)) if fits else quoted(part)
 
 
 def as_duration(seconds: float) -> str:
