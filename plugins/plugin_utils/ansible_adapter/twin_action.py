@@ -4,27 +4,23 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible.errors import AnsiblePromptInterrupt, AnsiblePromptNoninteractive
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ...module_utils.lab.command import LabError
 from ...module_utils.lab.paths import LabPaths
 from ...module_utils.linux.parent_death import die_with_parent
-from ...module_utils.mistake import Mistake
 from ..cluster.twin_hosts import TwinLab
 from ..inputs.exit_status import ExitStatus
 from ..inputs.validation import InputError
 from ..twin.inputs import Inputs, read_inputs, store
 from ..users_ansible.installation import UsersAnsible
 from .loaded_cluster import loaded_cluster
-
-ANSWER_S = 600
+from .vault_prompt import ask_password
 
 
 class TwinAction(ActionBase):  # type: ignore[misc]
@@ -61,19 +57,7 @@ class TwinAction(ActionBase):  # type: ignore[misc]
 
     def read_inputs(self, ansible: UsersAnsible) -> Inputs:
         """Unlock the vault and read the inventory, and keep both for the lab; raises InputError."""
-        inputs = read_inputs(self.lab, ansible, _ask_password, Display().warning)
+        inputs = read_inputs(self.lab, ansible, ask_password, Display().warning)
         if not self._task.check_mode:
             store(inputs, self.original.secrets)
         return inputs
-
-
-def _ask_password(question: str) -> str:
-    try:
-        answer = Display().prompt_until(question, private=True, seconds=ANSWER_S)
-    except (AnsiblePromptNoninteractive, AnsiblePromptInterrupt):
-        answer = b""
-    if not answer:
-        raise InputError(
-            Mistake("vault", given="no password", allowed="one at a terminal, or --vault-password-file")
-        )
-    return os.fsdecode(answer)
