@@ -16,6 +16,7 @@ from ..checks.command_load import SavedCommands
 from ..checks.system import client_module, warm_up
 from ..checks.url_load import generator_class
 from ..linux.parent_death import die_with_parent
+from ..load.hidden_parts import with_whole_url
 from ..load.main import resume_run
 from ..load.saved_state import read_state
 from .checking import Notes
@@ -83,7 +84,7 @@ def _resume_commands(
     ledger = ledger_of(folder, program)
     written = saved.summary["history"]
     load = generator_class(wanted)(
-        wanted, program["checks"], ledger.clock, folder, Notes(ledger).add, written
+        with_whole_url(wanted), program["checks"], ledger.clock, folder, Notes(ledger).add, written
     )
     return asyncio.run(load.run_again(saved))
 

@@ -12,6 +12,7 @@ from typing import Any
 from ..checks.system import client_module, warm_up
 from ..checks.url_load import generator_class
 from ..load import locust
+from ..load.hidden_parts import with_whole_url
 from ..load.main import run_load
 from .checking import Notes
 from .recover import ledger_of
@@ -36,5 +37,7 @@ def generate(folder: str, generator: str) -> int:
 def _run_commands(folder: Path, wanted: dict[str, Any]) -> int:
     program = await_program(folder, "load", wanted["generator"])
     ledger = ledger_of(folder, program)
-    load = generator_class(wanted)(wanted, program["checks"], ledger.clock, folder, Notes(ledger).add)
+    load = generator_class(wanted)(
+        with_whole_url(wanted), program["checks"], ledger.clock, folder, Notes(ledger).add
+    )
     return asyncio.run(load.run(resumable="episode" in program))

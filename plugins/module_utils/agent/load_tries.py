@@ -28,7 +28,7 @@ def load_error(load: Load) -> str:
     """Send a load once, and return how it has failed. A command that takes long has not failed."""
     try:
         with _sender(load) as send:
-            return send(LOAD_S) or ""
+            return client_variables.without_values(send(LOAD_S) or "")
     except MissingDriver:  # a run names the driver
         return ""
 

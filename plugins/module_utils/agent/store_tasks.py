@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ..load.hidden_parts import with_hidden_parts
 from ..paths import run_dir
 from ..stores import places, reading_back
 from ..stores.connection import MissingDriver, Store
@@ -15,6 +16,7 @@ from .lock import require_unlocked
 def create_place(check: bool, store: Store, places_of_run: list[str]) -> dict[str, Any]:
     """Create the table, key or queue of a run, and show that it takes a write."""
     require_unlocked()
+    store = with_hidden_parts(store)
     try:
         error = places.create(store)
     except MissingDriver as missing:
@@ -31,7 +33,7 @@ def read_back(check: bool, run: str, store: Store, generators: list[str], wait_s
         acknowledged = reading_back.acknowledged_values(run_dir(run), generators)
     except (OSError, ValueError):
         return {"error": "the history of its load cannot be read"}
-    return reading_back.read_back(store, acknowledged, wait_s)
+    return reading_back.read_back(with_hidden_parts(store), acknowledged, wait_s)
 
 
 def remove_places(check: bool) -> dict[str, Any]:

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any, Callable, NamedTuple, Optional
 
 from ..linux.files import write_json
+from ..load.client_variables import without_values
 from ..load.early_end import EarlyEnd, until_or_early_end
 from ..load.final import NOTHING
 from ..load.recorder import Recorder, Tally, summary
@@ -289,7 +290,8 @@ class CommandLoad:
             self._has_failed_last = ended.status != 0
         is_ok = ended.status == 0 or (ended.cause == STOPPED and (self._is_endless or operation.name != RUN))
         kind = "ok" if is_ok else "info"
-        self._record(operation, kind, receipt_of(operation.testbed_id, ended), None if is_ok else ended.words)
+        error = None if is_ok else without_values(ended.words)  # a redirect may repeat a secret of the URL
+        self._record(operation, kind, receipt_of(operation.testbed_id, ended), error)
         if operation.phase == "main":
             self._tally.complete(kind, is_ok, None, took_s)
 
