@@ -36,7 +36,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                     "msg": str(error),
                     "testbed_exit": int(ExitStatus.BAD_INPUT),
                 }
-            request = {"testbed_id": given["testbed_id"], "values": Settings.of(own).client_values}
+            of_urls = loaded_cluster().sender_values(task_vars["inventory_hostname"], task_vars["hostvars"])
+            request = {"testbed_id": given["testbed_id"], "values": Settings.of(own, of_urls).client_values}
             if (kept := ask_agent(self, "keep_variables", request)).get("failed"):
                 return {**result, **kept}
         roles = settings.roles(role_checksums(systems, loaded_cluster().systems))

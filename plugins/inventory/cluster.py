@@ -214,6 +214,7 @@ from ansible.utils.display import Display
 from ..module_utils.lab.paths import LabPaths
 from ..module_utils.mistake import Mistake
 from ..plugin_utils.ansible_adapter.loaded_cluster import LoadedCluster, hand_over, loaded_cluster
+from ..plugin_utils.ansible_adapter.url_values import texts_in_own_vaults
 from ..plugin_utils.attached.site import attach_hosts, attached_vars, system_problems
 from ..plugin_utils.cluster.checksums import add_checksums
 from ..plugin_utils.cluster.cluster_warnings import cluster_warnings
@@ -243,6 +244,7 @@ from ..plugin_utils.inputs.source_file import read_source
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.project.settings import HOSTS_ONLY, PLUGIN
 from ..plugin_utils.system.client_values import SITE_VALUES
+from ..plugin_utils.system.filled_loads import url_variables
 from ..plugin_utils.system.monitoring import monitoring_vars
 from ..plugin_utils.system.placed_commands import PlacedCommands
 from ..plugin_utils.system.system_model import System
@@ -309,7 +311,9 @@ class InventoryModule(BaseInventoryPlugin):
         by_short_name = {short_name(name): system for name, system in systems.items()}
         if "testbed_id" in inventory.groups["all"].vars:  # the nodes of an earlier cluster.yml stay
             by_short_name = {**loaded_cluster().systems, **by_short_name}
-        hand_over(LoadedCluster(by_short_name, twin, attached))
+        needs_own_vaults = not (twin or cluster.attach) and url_variables(by_short_name.values())
+        in_vaults = texts_in_own_vaults(path, loader) if needs_own_vaults else ()
+        hand_over(LoadedCluster(by_short_name, twin, attached, in_vaults))
         if twin:
             secrets = LabPaths(Path(lab["testbed_state_dir"]), twin.original_id).secrets
             lab = {**lab, SITE_VALUES: str(secrets / "values.json")}

@@ -74,14 +74,22 @@ class CampaignAction(ActionBase):  # type: ignore[misc]
         self.live, self.runs_dir = Live(self.user), Path(self.options["runs_dir"]).resolve()
         try:
             self.cluster = loaded_cluster().view(task_vars)
-            provide_values(task_vars)
+            provide_values(task_vars, only_checks=self._task.check_mode)
             hide_secrets(task_vars)
+            self._warn_about_filled_urls()
             self.room = self._find_room()
             return {**result, **self.carry_out()}
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
         except LabUnusable as error:
             return {**result, "failed": True, "msg": error.reason, "testbed_exit": int(error.status)}
+
+    def _warn_about_filled_urls(self) -> None:
+        """Show the warnings that the inventory plugin could not, as it lacks the values of variables."""
+        for name, system in loaded_cluster().systems.items():
+            for warning in self.cluster.warnings.get(name, ()):
+                if warning not in system.warnings:
+                    self.user.output.warning(warning)
 
     def carry_out(self) -> dict[str, Any]:
         """Do the work; returns the task's result."""

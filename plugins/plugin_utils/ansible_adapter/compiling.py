@@ -60,8 +60,7 @@ def create_run(
     cluster = loaded_cluster().view(task_vars)
     path = find_runnable(scenario, cluster)
     read = compiled(path, cluster, how)
-    if runs_dir or not loaded_cluster().twin:  # only a twin that is up can look its variables up
-        provide_values(task_vars)
+    provide_values(task_vars, only_checks=runs_dir is None)
     if needs_aiming(read.plan) and runs_dir:
         with connect(read.plan.hosts) as hosts:
             try:

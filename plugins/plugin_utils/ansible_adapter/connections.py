@@ -52,8 +52,7 @@ def connected(
     _allow_open_files()
     logins = Logins(task_vars["ansible_forks"])
     hosts = {
-        name: _host(action, name, task_vars["hostvars"][name], logins, interrupted)
-        for name in dict.fromkeys(names)
+        name: _host(action, name, task_vars["hostvars"], logins, interrupted) for name in dict.fromkeys(names)
     }
     loaded = loaded_cluster()
     launcher = cache(partial(choose_launcher, loaded, task_vars))
@@ -86,10 +85,12 @@ def _allow_open_files() -> None:
 
 
 def _host(
-    action: Any, name: str, variables: Mapping[str, Any], logins: Logins, interrupted: Callable[[], bool]
+    action: Any, name: str, hostvars: Mapping[str, Any], logins: Logins, interrupted: Callable[[], bool]
 ) -> Host:
     """Return a host with a lasting session, unless only Ansible can log in to it."""
-    settings, connection = Settings.of(variables), _connection(action, name, variables)
+    variables = hostvars[name]
+    settings = Settings.of(variables, loaded_cluster().sender_values(name, hostvars))
+    connection = _connection(action, name, variables)
     serving = [_serve_command(connection, on_terminal) for on_terminal in terminal_choices(connection)]
     if not all(serving):
         commands = _Commands(action._task, connection, connection._play_context, action._loader, None)

@@ -14,7 +14,8 @@ Only plugins and this package call `loaded_cluster`. Other code gets the parts t
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import contextlib
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -24,7 +25,11 @@ from ..cluster.attached_terms import Terms
 from ..cluster.twin_hosts import TwinLab
 from ..cluster.view import cluster_view, loose_view
 from ..inputs.validation import InputError
+from ..plan.own_load import values_for_sender
+from ..system.client_values import URL_LOADS
+from ..system.filled_loads import UrlValues, fill_loads, url_variables
 from ..system.system_model import System
+from .url_values import is_up, values_of_hosts, values_of_twin
 
 
 @dataclass(frozen=True)
@@ -36,6 +41,8 @@ class LoadedCluster:
     twin: TwinLab | None = None
     attached: AttachedSite | None = None
     """None also for a command that only heals or detaches the hosts."""
+    in_vaults: Collection[str] = field(default=(), repr=False)
+    """The texts in the vaults of the testbed's own inventory, if a URL may have one."""
 
     @property
     def terms(self) -> Terms | None:
@@ -50,11 +57,36 @@ class LoadedCluster:
 
     def view(self, variables: Mapping[str, Any]) -> ClusterView:
         """Return the compiler's view; raises InputError if the inventory has no testbed."""
-        return cluster_view(variables, self.twin, self.terms)
+        return cluster_view(variables, self.twin, self.terms, self._url_values(variables["hostvars"]))
 
     def loose_view(self, variables: Mapping[str, Any]) -> ClusterView:
         """Return the view for a single fault, with a testbed's inventory or any other."""
         return loose_view(variables, self.twin, self.terms)
+
+    def sender_values(self, host: str, hostvars: Mapping[str, Any]) -> dict[str, str]:
+        """Return the passwords and the hidden parts that variables put into the URLs of a host's loads."""
+        loads = hostvars[host].get(URL_LOADS)
+        if not loads or (self.twin and not is_up(self.twin, hostvars)):
+            return {}
+        values: dict[str, str] = {}
+        # `view` reports a mistake before any load is sent. It must not keep a host from being healed.
+        with contextlib.suppress(InputError):
+            url_values = self._url_values(hostvars) or UrlValues()
+            for system, name in loads:
+                load = fill_loads(self.systems[system], url_values).named_loads[name]
+                values |= values_for_sender(system, name, load)
+        return values
+
+    def _url_values(self, hostvars: Mapping[str, Any]) -> UrlValues | None:
+        """Return the values of the variables in the loads' URLs, if these have any; raises InputError."""
+        names = url_variables(self.systems.values())
+        if not names:
+            return None
+        if self.twin:
+            return values_of_twin(names, self.twin, hostvars)
+        if self.attached:
+            return self.attached.url_values
+        return values_of_hosts(names, hostvars, self.in_vaults)
 
 
 _loaded = LoadedCluster()

@@ -4,14 +4,12 @@
 
 from __future__ import annotations
 
-import fcntl
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ...module_utils.lab.command import LabError
 from ...module_utils.lab.paths import LabPaths
-from ...module_utils.linux.files import read_json, write_json
+from ...module_utils.load.client_variables import VALUES
 from ..cluster.repository_checksum import source_files
 from ..cluster.twin_hosts import TwinLab
 from ..inputs.secrets import hide_everywhere
@@ -19,15 +17,20 @@ from ..inputs.validation import InputError
 from ..system.client_values import SITE_VALUES, hide_client_values, missing_names, require_client_values
 from ..system.passwords import VARIABLE
 from ..twin.inputs import stored
-from ..twin.playbooks import running_twin
 from ..twin.secrets import known_secrets
+from ..twin.site_values import forget_outdated, look_up_values
 from .loaded_cluster import loaded_cluster
 
 
-def provide_values(task_vars: Mapping[str, Any]) -> None:
-    """Look up what a twin's hosts lack; raises InputError if any host still lacks a variable."""
+def provide_values(task_vars: Mapping[str, Any], only_checks: bool = False) -> None:
+    """Look up what a twin's hosts lack; raises InputError if any host still lacks a variable.
+
+    Only a twin that is up can look its variables up, so a command that `only_checks` does without them.
+    """
     twin = loaded_cluster().twin
-    if twin and SITE_VALUES in task_vars and Path(task_vars[SITE_VALUES]).parent.exists():
+    if twin and only_checks:
+        return
+    if twin and SITE_VALUES in task_vars:
         _refresh(Path(task_vars[SITE_VALUES]), twin, task_vars)
     require_client_values(task_vars)
 
@@ -35,6 +38,8 @@ def provide_values(task_vars: Mapping[str, Any]) -> None:
 def hide_secrets(task_vars: Mapping[str, Any]) -> None:
     """Keep the clients' variables and a twin's secrets out of the log lines that this process shows."""
     hide_client_values(task_vars)
+    for host in task_vars.get("groups", {}).get("all", ()):
+        VALUES.update(loaded_cluster().sender_values(host, task_vars["hostvars"]))
     twin = loaded_cluster().twin
     if twin and "testbed_state_dir" in task_vars:
         inputs = stored(LabPaths(Path(task_vars["testbed_state_dir"]), twin.original_id).secrets)
@@ -43,16 +48,10 @@ def hide_secrets(task_vars: Mapping[str, Any]) -> None:
 
 
 def _refresh(path: Path, twin: TwinLab, task_vars: Mapping[str, Any]) -> None:
-    """Keep the values until the repository changes. Each host's task may come here at the same time."""
-    with path.with_suffix(".lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        kept = read_json(path)
-        if kept and kept["checksum"] != twin.checksum:
-            path.unlink()
-            kept = None
-        if names := [name for name in missing_names(task_vars) if VARIABLE.fullmatch(name)]:
-            try:
-                values = running_twin(twin, task_vars).look_up(names)
-            except LabError as error:
-                raise InputError([f"the variable {names[0]} cannot be looked up: {error}"]) from None
-            write_json(path, {"checksum": twin.checksum, "values": (kept["values"] if kept else {}) | values})
+    forget_outdated(path, twin)
+    names = [name for name in missing_names(task_vars) if VARIABLE.fullmatch(name)]
+    if names and not path.parent.exists():
+        reason = f"the twin {twin.original_id} is not up; run `testbed up`"
+        raise InputError([f"the variable {names[0]} cannot be looked up: {reason}"])
+    if names:
+        look_up_values(names, path, twin, task_vars)

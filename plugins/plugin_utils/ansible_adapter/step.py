@@ -21,6 +21,7 @@ from ..engine.answers import Answer
 from ..engine.hosts import Host, Settings
 from ..engine.run import Run
 from ..records.run_records import write_text
+from .loaded_cluster import loaded_cluster
 from .task_host import TaskHost
 
 ANSWERS = "answers"
@@ -55,7 +56,10 @@ class Step(ActionBase):  # type: ignore[misc]
     def host(self) -> Host:
         """The host of this task."""
         name = str(self.task_vars["inventory_hostname"])
-        return TaskHost(name, Settings.of(self.task_vars["hostvars"][name]), self)
+        hostvars = self.task_vars["hostvars"]
+        return TaskHost(
+            name, Settings.of(hostvars[name], loaded_cluster().sender_values(name, hostvars)), self
+        )
 
     def take_answers(self) -> dict[str, Answer]:
         """Return and remove each host's answer to the last `Question`; empty if a host gave none."""

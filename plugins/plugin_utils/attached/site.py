@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -16,9 +16,11 @@ from ..cluster.baremetal import Power
 from ..cluster.description import Cluster
 from ..inputs.validation import Source
 from ..system.client_values import KNOWN, NAMES, as_known
+from ..system.filled_loads import UrlValues, fill_loads, url_variables
 from ..system.passwords import VARIABLE
 from ..system.system_model import System
 from ..users_ansible.installation import find_ansible
+from ..users_ansible.vault_texts import texts_in_vaults, variable_files
 from .logins import UsersInventory, login_variables
 
 DEPLOYING_KEYS = (
@@ -37,6 +39,7 @@ class AttachedSite:
 
     inventory: UsersInventory
     terms: Terms
+    url_values: UrlValues = field(default_factory=UrlValues)
 
     @property
     def playbook_arguments(self) -> list[str]:
@@ -61,12 +64,14 @@ def attach_hosts(
     """
     attach: Attach = cluster.attach  # type: ignore[assignment]
     home = (folder / Path(attach.folder).expanduser()).resolve()
-    try:
-        terms = terms_of(cluster, attach, system, home) if system else None
-    except Mistake as mistake:
-        file = system.source if system and not mistake.is_within("attach") else source
-        raise file.refused(mistake) from None
+    url_names = url_variables([system] if system else [])
+    # A mistake in the terms is shown before a vault asks for its password, unless they need its values.
+    terms = _terms(cluster, system, home, source) if system and not url_names else None
     inventory = UsersInventory.unlocked(find_ansible(home, attach.ansible_playbook, "attach"), attach)
+    url_values = UrlValues()
+    if system and url_names:
+        url_values = _url_values(url_names, inventory)
+        terms = _terms(cluster, fill_loads(system, url_values), home, source)
     logins = inventory.logins([host["name"] for host in hosts], needs_all=system is not None)
     for place, host in enumerate(hosts):
         login = logins.get(host["name"])
@@ -82,7 +87,22 @@ def attach_hosts(
         if host["name"] == attach.load_from:
             host["groups"].append("observers")
     _add_values(hosts, inventory)
-    return AttachedSite(inventory, terms) if terms else None
+    return AttachedSite(inventory, terms, url_values) if terms else None
+
+
+def _terms(cluster: Cluster, system: System, home: Path, source: Source) -> Terms:
+    attach: Attach = cluster.attach  # type: ignore[assignment]
+    try:
+        return terms_of(cluster, attach, system, home)
+    except Mistake as mistake:
+        file = source if mistake.is_within("attach") else system.source
+        raise file.refused(mistake) from None
+
+
+def _url_values(names: list[str], inventory: UsersInventory) -> UrlValues:
+    files = variable_files(inventory.ansible.folder, inventory.sources, inventory.other_arguments)
+    origin = "text from your inventory, its group_vars or its vault, or from -e in attach.arguments"
+    return UrlValues(inventory.values(names), texts_in_vaults(files, inventory.passwords), origin)
 
 
 def _add_values(hosts: list[dict[str, Any]], inventory: UsersInventory) -> None:

@@ -145,9 +145,16 @@ def _single_points(layout: Layout, system: System) -> Iterator[tuple[str, str]]:
 def _load_words(load: OwnLoad) -> str:
     if load.url:
         what = f"{load.method} {load.url}"
+        secrets = load.url_secrets
+        if secrets.secrets and load.request:
+            shown = secrets.hide(load.request)
+            what = f"{load.method} {load.url.partition('://')[0]}://{shown['authority']}{shown['path']}"
         if store := load.store:
-            hosts = ",".join(f"{host}:{port}" for host, port in store.hosts)
-            what = f"writes to {store.kind}://{hosts}/{store.master or store.database}"
+            shown = secrets.hide(
+                {"hosts": list(map(list, store.hosts)), "path": store.master or store.database}
+            )
+            hosts = ",".join(f"{host}:{port}" for host, port in shown["hosts"])
+            what = f"writes to {store.kind}://{hosts}/{shown['path']}"
         kept = ", with kept connections" if any(load.halves) else ""
         words = f"{what}, up to {load.usual_rate:g} times a second{kept}"
     else:

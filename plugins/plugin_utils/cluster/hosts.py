@@ -13,7 +13,7 @@ from ...module_utils.mistake import Mistake
 from ...module_utils.services import Layout
 from ...module_utils.workload import ADDED_ROLES
 from ..inputs.fields import short_name
-from ..system.client_values import KNOWN, NAMES, as_known
+from ..system.client_values import KNOWN, NAMES, URL_LOADS, as_known
 from ..system.passwords import Secret
 from ..system.placed_commands import PlacedCommands
 from ..system.system_model import System
@@ -76,6 +76,7 @@ def expand(
     for host in hosts:
         host["vars"]["testbed_declared"] = _declared(systems)
         host["vars"] |= _client_variables(systems, _passwords(systems, _is_run_on_observers))
+        host["vars"] |= _url_loads(systems, _is_run_on_observers)
     groups = cluster.node_groups()
     commands = {
         name: PlacedCommands(system, cluster.members(name), groups) for name, system in systems.items()
@@ -104,6 +105,7 @@ def expand(
         )
         host["vars"].update(testbed_declared=_declared(own), testbed_load_packages=sorted(for_load))
         host["vars"] |= _client_variables(own, _passwords(systems, is_run_here))
+        host["vars"] |= _url_loads(systems, is_run_here)
         host["vars"] |= _command_vars(node.name, {short_name(name): commands[name] for name in own})
         host["vars"] |= _unit_vars(node.name, own, layouts)
         if node.groups:
@@ -161,8 +163,19 @@ def _passwords(systems: dict[str, System], is_run_here: IsRunHere) -> dict[str, 
     for name, system in systems.items():
         for key, user in system.with_passwords.items():
             if is_run_here(name, user.in_):
-                passwords[user.secret.name_at(short_name(name), key)] = user.secret
+                for setting, secret in user.passwords.items():
+                    passwords[secret.name_at(short_name(name), key, setting)] = secret
     return passwords
+
+
+def _url_loads(systems: dict[str, System], is_run_here: IsRunHere) -> dict[str, Any]:
+    """Return the variable with the loads that one host sends to a URL with variables, if there are any."""
+    loads = []
+    for system_name, system in systems.items():
+        for name, load in system.named_loads.items():
+            if load.variables and is_run_here(system_name, load.in_):
+                loads.append([short_name(system_name), name])
+    return {URL_LOADS: loads} if loads else {}
 
 
 def _is_run_on_observers(_system: str, where: Sequence[str]) -> bool:

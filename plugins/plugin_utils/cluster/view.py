@@ -16,6 +16,7 @@ from ...module_utils.lab.paths import LabPaths
 from ...module_utils.mistake import Mistake
 from ..inputs.validation import InputError
 from ..system.client_values import scenario_secrets
+from ..system.filled_loads import UrlValues, fill_loads
 from ..system.monitoring import system_series
 from ..system.placed_commands import PlacedCommands
 from ..system.system_model import System
@@ -27,11 +28,15 @@ from .twin_hosts import TwinLab
 
 
 def cluster_view(
-    task_vars: Mapping[str, Any], twin: TwinLab | None = None, terms: Terms | None = None
+    task_vars: Mapping[str, Any],
+    twin: TwinLab | None = None,
+    terms: Terms | None = None,
+    url_values: UrlValues | None = None,
 ) -> ClusterView:
     """Build the compiler's view; raises InputError if the inventory has no testbed.
 
-    The variables have neither the description of a `twin` nor the `terms` of attached hosts.
+    The variables have neither the description of a `twin` nor the `terms` of attached hosts. A view
+    without `url_values` is good for faults, but cannot plan a load whose URL has variables.
     """
     groups, hostvars = task_vars["groups"], task_vars["hostvars"]
     nodes, observers = groups.get("nodes") or [], groups.get("observers") or []
@@ -46,6 +51,8 @@ def cluster_view(
     systems = {name: list(hostvars[name]["testbed_applications"]) for name in nodes}
     used = sorted({system for names in systems.values() for system in names})
     descriptions = {system: read_system(system) for system in used}
+    if url_values:
+        descriptions = {system: fill_loads(each, url_values) for system, each in descriptions.items()}
     first = hostvars[nodes[0]]
     members = {system: [name for name in nodes if system in systems[name]] for system in used}
     node_groups = _node_groups(nodes, hostvars)

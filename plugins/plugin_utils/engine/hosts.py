@@ -44,8 +44,8 @@ class Settings:
     """On an attached host, the checksum of the terms."""
 
     @classmethod
-    def of(cls, variables: Mapping[str, Any]) -> Settings:
-        """Return the settings in a host's inventory variables."""
+    def of(cls, variables: Mapping[str, Any], url_values: Mapping[str, str] | None = None) -> Settings:
+        """Return the settings in a host's inventory variables, with what its loads get from their URLs."""
         return cls(
             variables["testbed_id"],
             variables.get("testbed_provider", "baremetal"),
@@ -55,7 +55,7 @@ class Settings:
             list(variables.get("testbed_load_packages") or ()),
             dict(variables.get("testbed_recovery_steps") or {}),
             dict(variables.get("testbed_checksums") or {}),
-            client_values(client_names(variables), variables),
+            client_values(client_names(variables), variables) | dict(url_values or {}),
             {name: list(units) for name, units in (variables.get("testbed_system_units") or {}).items()},
             {name: dict(part) for name, part in (variables.get("testbed_tiers") or {}).items()},
             str(variables.get("testbed_terms_checksum") or ""),

@@ -39,8 +39,9 @@ class LoadTry:
     def task(self, hosts: Hosts) -> dict[str, Any]:
         """Return the load as its host sends it. That may not have the values of its variables yet."""
         own = {"command": list(self.command), "variables": dict(self.variables), "request": self.request}
-        if self.further:
-            own |= {**self.further, "values": hosts.by_name[self.host].settings.client_values}
+        values = hosts.by_name[self.host].settings.client_values
+        if self.further or values:
+            own |= {**self.further, "values": values}
         return {"name": self.system, **own}
 
 
@@ -67,7 +68,7 @@ def _loads_of_system(system: str, cluster: ClusterView) -> Iterator[LoadTry]:
             "TESTBED_USER": "0",
         }
         period_s = 1 / load.usual_rate if load.url else PERIOD_S
-        further = what_is_sent(system, name, load)
+        further = what_is_sent(system, name, load, hides_secrets=False)
         command = further.pop("command")
         request = further.pop("request", None)
         if "store" in further:

@@ -46,7 +46,7 @@ class PlannedRequest(Strict):
 
     tls: bool
     host: str
-    port: int
+    port: int | Literal["(hidden)"]
     authority: str
     path: str
     method: str
@@ -55,6 +55,8 @@ class PlannedRequest(Strict):
     status: list[int]
     contains: str = ""
     with_id: bool = False
+    hidden_variable: str = ""
+    """The name under which the sending host has the parts that are `(hidden)` here."""
 
 
 class PlannedStore(Strict):
@@ -70,6 +72,9 @@ class PlannedStore(Strict):
     tls_files: dict[str, str]
     options: dict[str, str]
     queue_arguments: dict[str, Any]
+    sentinel_password_variable: str = ""
+    hidden_variable: str = ""
+    """The name under which the sending host has the parts that are `(hidden)` here."""
 
     @property
     def words(self) -> str:

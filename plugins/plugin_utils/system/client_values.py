@@ -22,6 +22,9 @@ KNOWN = "testbed_client_values"
 SITE_VALUES = "testbed_site_values"
 """The variable with the path of the values that a twin has read from the user's inventory."""
 
+URL_LOADS = "testbed_url_loads"
+"""The variable of a host with the system and the name of each load that it sends to a URL with variables."""
+
 
 def as_known(values: Mapping[str, str]) -> dict[str, str]:
     """Return values in the form of the variable `KNOWN`."""
@@ -55,12 +58,17 @@ def _look_up(name: str, variables: Mapping[str, Any]) -> Any:
         return variables[name]
     if name in variables.get(KNOWN, ()):
         return bytes.fromhex(variables[KNOWN][name]).decode(errors="surrogateescape")
-    first, *steps = re.findall(r"\w+", name)
-    if first not in variables:
+    if re.split(r"[.\[]", name)[0] not in variables:
         return (read_json(Path(variables[SITE_VALUES])) or {})["values"][name]
-    value = variables[first]
-    for step in steps:
-        value = value[int(step)] if step.isdigit() and not isinstance(value, Mapping) else value[step]
+    return part_of(name, variables)
+
+
+def part_of(name: str, variables: Mapping[str, Any]) -> Any:
+    """Return a variable or a part of one, such as `db_users[0].password`; raises LookupError or TypeError."""
+    value: Any = variables
+    for quoted_step, plain_step in re.findall(r"'([^']*)'|(\w+)", name):
+        is_index = plain_step.isdigit() and not isinstance(value, Mapping)
+        value = value[int(plain_step) if is_index else quoted_step or plain_step]
     return value
 
 

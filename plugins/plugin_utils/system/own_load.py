@@ -4,9 +4,10 @@
 
 from __future__ import annotations
 
+import re
 from typing import Annotated, Any, ClassVar, Literal
 
-from pydantic import AfterValidator, BeforeValidator, Field, JsonValue, model_validator
+from pydantic import AfterValidator, BeforeValidator, Field, JsonValue, PrivateAttr, model_validator
 
 from ...module_utils.checks.executing import MOST_COMMANDS
 from ...module_utils.checks.http_request import ID_PLACEHOLDER
@@ -17,9 +18,13 @@ from ..inputs.forms import durations
 from ..inputs.validation import as_duration
 from .client_access import Password
 from .commands import Command, ScriptLine, long_form, short_for_command
+from .connection_strings import as_url, is_address, is_refused_as_command, unknown_address
+from .hidden_parts import UrlSecrets
 from .passwords import Secret, parse_secret
-from .store_url import StoreUrl, is_store_url, parse_store_url
-from .url_request import URL_ALONE, Headers, Method, checked_url, planned_request
+from .store_parameters import tls_files_in
+from .store_url import SENTINEL_FORM, StoreUrl, parse_store_url, scheme_of
+from .url_request import Headers, Method, checked_url, planned_request
+from .url_variables import TEMPLATE, starts_with_variable, variables_to_fill
 
 LONGEST_S = 300.0
 MAX_URL_RATE = 500
@@ -32,7 +37,7 @@ KINDS_OF_KEYS = {
     **dict.fromkeys(("rate", "timeout", "connections"), (AN_HTTP_URL, A_STORE)),
     **dict.fromkeys(("method", "headers", "body", "status", "contains", "with_id"), (AN_HTTP_URL,)),
     "password": (A_COMMAND, A_STORE),
-    "queue_arguments": (A_STORE,),
+    **dict.fromkeys(("queue_arguments", "sentinel_password"), (A_STORE,)),
 }
 """The kinds of load that each key is for."""
 
@@ -44,10 +49,20 @@ def _bounded(seconds: float) -> float:
 
 
 def _url(given: str) -> str:
-    if not is_store_url(given):
-        return checked_url(given)
-    parse_store_url(given)
-    return given.strip()
+    """Return an address as a URL. The rest of it is read later, as that depends on the other keys."""
+    url = as_url(given.strip())
+    if not _kinds_of(url):
+        raise unknown_address(url)
+    return url
+
+
+def _kinds_of(url: str) -> set[str]:
+    """Return the kinds of load that a URL may be: two if its scheme is in a variable."""
+    if scheme_of(url):
+        return {A_STORE}
+    if re.match(r"(?i)https?://", url):
+        return {AN_HTTP_URL}
+    return {A_STORE, AN_HTTP_URL} if TEMPLATE.search(url.partition("://")[0]) else set()
 
 
 def _secret(given: Any) -> Any:
@@ -60,7 +75,11 @@ OwnPassword = Annotated[Password, AfterValidator(_secret)]
 
 
 class OwnLoad(Command):
-    """A command that each of some users runs again and again, or a URL that is requested at a rate."""
+    """A command that each of some users runs again and again, or a URL that is requested at a rate.
+
+    A URL with `variables` has neither a `store` nor a `request`. `fill_loads` replaces such a load once the
+    values are known, and every cluster's view has only those replacements.
+    """
 
     text_has_shell: ClassVar[bool] = True
     alternatives: ClassVar[tuple[str, ...]] = ("url",)
@@ -73,11 +92,16 @@ class OwnLoad(Command):
     """Set it for a command that does not exit by itself. It gets SIGTERM soon after the load ends."""
     url: Annotated[str, AfterValidator(_url)] | None = Field(default=None, repr=False)
     """Instead of a command: an `http` or `https` URL with an IPv4 address or a name, or [that of a database
-    or a broker](loads.md#a-database-or-a-broker). It is used at a fixed rate.
+    or a broker](loads.md#a-database-or-a-broker). It is used at a fixed rate, and may have
+    [variables](loads.md#variables).
     """
     password: OwnPassword = Field(default="", repr=False)
     """Not for HTTP: [a password](loads.md#passwords), best as `"{{ NAME }}"`. A command gets it in
     `$TESTBED_PASSWORD`.
+    """
+    sentinel_password: OwnPassword = Field(default="", repr=False)
+    """Only for Redis with Sentinel: the Sentinels' own [password](loads.md#passwords).
+    Default: the server's login, if a Sentinel asks for one
     """
     rate: Annotated[float, Field(ge=1, le=MAX_URL_RATE)] = 50.0
     """Only for a URL: the requests per second, of all senders together.
@@ -108,45 +132,98 @@ class OwnLoad(Command):
     queue_arguments: dict[str, JsonValue] = Field(default={"x-queue-type": "quorum"})
     """Only for AMQP: the arguments with which the load declares its queue."""
 
+    _url_secrets: UrlSecrets = PrivateAttr(default_factory=UrlSecrets)
+
     @model_validator(mode="after")
     def _has_keys_of_its_kind(self) -> OwnLoad:
-        store = self.store
-        own = A_COMMAND
-        if self.url:
-            own = A_STORE if store else AN_HTTP_URL
+        own = sorted(_kinds_of(self.url)) if self.url else [A_COMMAND]
+        try:
+            store = self.store
+            if self.url and own == [AN_HTTP_URL] and not self.variables:
+                checked_url(self.url)
+        except Mistake as mistake:
+            raise mistake.under("url") from None
         for key, kinds in KINDS_OF_KEYS.items():
-            if key in self.model_fields_set and own not in kinds:
-                raise Mistake(key, given=f"with {own}", allowed=f"with {kinds[0]}")
-        if store and store.password != Secret() and self.password:
-            raise Mistake("password", given="also in the url", allowed="in one of them")
-        if store and store.kind != "amqp" and "queue_arguments" in self.model_fields_set:
-            raise Mistake("queue_arguments", given=f"with a url of {store.kind}", allowed="with one of amqp")
-        if store and store.kind == "amqp" and self.password and not store.user:
-            raise Mistake("password", given="without a user", allowed="with amqp://USER@HOST")
-        if self.with_id and ID_PLACEHOLDER not in f"{self.url} {self.body} {list(self.headers.values())}":
+            if key in self.model_fields_set and set(own).isdisjoint(kinds):
+                raise Mistake(key, given=f"with {own[0]}", allowed=f"with {kinds[0]}")
+        if isinstance(self.command, str) and is_refused_as_command(self.command):
+            raise Mistake(
+                "command", given="the address of a server", allowed="a command; a URL goes under url"
+            )
+        if store:
+            self._check_keys_of_store(store)
+        has_id = ID_PLACEHOLDER in f"{self.url} {self.body} {list(self.headers.values())}"
+        if self.with_id and not (has_id or self.variables):
             raise Mistake("with_id", given="true", allowed=f"with {ID_PLACEHOLDER} in url, headers or body")
         if self.contains and self.method == "HEAD":
             raise Mistake("contains", given="with HEAD, which gets no body", allowed="with another method")
         return self
 
+    def _check_keys_of_store(self, store: StoreUrl) -> None:
+        for key in ("password", "sentinel_password"):
+            if getattr(self, key) and getattr(store, key) != Secret():
+                raise Mistake(key, given="also in the url", allowed="in one of them")
+        if self.sentinel_password and not store.master:
+            raise Mistake("sentinel_password", given="without a Sentinel", allowed=f"with {SENTINEL_FORM}")
+        if store.kind != "amqp" and "queue_arguments" in self.model_fields_set:
+            raise Mistake("queue_arguments", given=f"with a url of {store.kind}", allowed="with one of amqp")
+        if store.kind == "amqp" and self.password and not store.user:
+            raise Mistake("password", given="without a user", allowed="with amqp://USER@HOST")
+
+    @property
+    def variables(self) -> list[str]:
+        """The variables whose values its URL still needs."""
+        return variables_to_fill(self.url, bool(self.password)) if self.url else []
+
+    @property
+    def url_secrets(self) -> UrlSecrets:
+        """The secrets that variables have put into its URL."""
+        return self._url_secrets
+
     @property
     def store(self) -> StoreUrl | None:
         """The database or broker that the load writes to, if any."""
-        return parse_store_url(self.url) if self.url and is_store_url(self.url) else None
+        if not self.url or self.variables or not scheme_of(self.url):
+            return None
+        return parse_store_url(self.url, bool(self.password))
+
+    @property
+    def store_kinds(self) -> list[str]:
+        """The kind of its store, if any; every kind while the scheme is in a variable."""
+        if not self.url or A_STORE not in _kinds_of(self.url):
+            return []
+        scheme = scheme_of(self.url)
+        return [scheme.kind] if scheme else list(DRIVER_PACKAGES)
+
+    @property
+    def tls_files(self) -> dict[str, str]:
+        """The certificates and the key that its URL names, apart from those that wait for a variable."""
+        if store := self.store:
+            return store.tls_files
+        files: dict[str, str] = {}
+        for kind in self.store_kinds:
+            files |= tls_files_in(str(self.url).rpartition("?")[2], kind)
+        return {setting: path for setting, path in files.items() if not TEMPLATE.search(path)}
 
     @property
     def request(self) -> dict[str, Any] | None:
         """The `request` of a plan; None for a command or a store."""
-        if self.url is None or self.store:
+        if self.url is None or self.variables or self.store_kinds:
             return None
         request = planned_request(self.url, self.method, self.headers, self.body, self.status)
         return request | self.model_dump(include={"contains", "with_id"}, exclude_defaults=True)
 
     @property
-    def secret(self) -> Secret:
-        """The password, from its own key or from the URL."""
+    def passwords(self) -> dict[str, Secret]:
+        """Each password that it has, by its key, be it written there or in the URL."""
         store = self.store
-        return store.password if store and not self.password else parse_secret(self.password)
+        passwords = {}
+        for key in ("password", "sentinel_password"):
+            own = getattr(self, key)
+            secret = getattr(store, key) if store and not own else parse_secret(own)
+            if secret != Secret():
+                passwords[key] = secret
+        return passwords
 
     @property
     def usual_rate(self) -> float:
@@ -168,16 +245,14 @@ class OwnLoad(Command):
     @property
     def packages(self) -> list[str]:
         """The Debian packages of its driver."""
-        store = self.store
-        if store is None:
-            return []
-        return [DRIVER_PACKAGES[store.kind], *([FOR_MYSQL_8] if store.kind == "mysql" else [])]
+        kinds = self.store_kinds
+        return [*(DRIVER_PACKAGES[kind] for kind in kinds), *([FOR_MYSQL_8] if "mysql" in kinds else [])]
 
 
 @short_for_command
 def load_in_long_form(given: Any) -> Any:
     """Return a URL, a text or a list as the mapping that it is short for."""
-    if isinstance(given, str) and (URL_ALONE.fullmatch(given) or is_store_url(given)):
+    if isinstance(given, str) and (is_address(given) or starts_with_variable(given)):
         return {"url": given}
     return long_form(given)
 

@@ -10,8 +10,8 @@ from typing import Any, NamedTuple
 from ...module_utils.load.client_variables import is_variable
 from ...module_utils.mistake import Mistake
 
-VARIABLE = re.compile(r"[A-Za-z_]\w{0,100}(?:\.\w{1,100}|\[\d{1,4}\]){0,8}", re.ASCII)
-"""A variable of Ansible or a part of one, such as `db_users[0].password`."""
+VARIABLE = re.compile(r"[A-Za-z_]\w{0,100}(?:\.\w{1,100}|\[\d{1,4}\]|\['[\w.-]{1,200}'\]){0,8}", re.ASCII)
+"""A variable of Ansible or a part of one, such as `db_users[0].password` or `hostvars['db-1'].address`."""
 TEMPLATE = re.compile(r"\{\{(.*)\}\}", re.DOTALL)
 
 
@@ -24,9 +24,9 @@ class Secret(NamedTuple):
     def __repr__(self) -> str:
         return f"Secret({self.variable!r})"
 
-    def name_at(self, system: str, key: str) -> str:
+    def name_at(self, system: str, key: str, setting: str = "password") -> str:
         """Return the name by which hosts know the password of a key in a system's file; empty for none."""
-        return self.variable or (f"{key}.password of {system}" if self.text else "")
+        return self.variable or (f"{key}.{setting} of {system}" if self.text else "")
 
 
 def parse_secret(given: Any) -> Secret:
@@ -34,8 +34,13 @@ def parse_secret(given: Any) -> Secret:
     template = TEMPLATE.fullmatch(given.strip()) if isinstance(given, str) else None
     if not (template or is_variable(given)):
         return Secret(text=given)
-    name = (template[1] if template else given["variable"]).strip()
+    return Secret(variable=variable_named(template[1] if template else given["variable"]))
+
+
+def variable_named(expression: str) -> str:
+    """Return the variable that stands between `{{` and `}}`; raises a Mistake that repeats no text."""
+    name = expression.strip().replace('"', "'")
     if not VARIABLE.fullmatch(name):
         allowed = "the name of one variable, such as db_password or db_users[0].password"
         raise Mistake(given="an expression", allowed=allowed)
-    return Secret(variable=name)
+    return name

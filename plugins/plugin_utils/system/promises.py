@@ -21,6 +21,7 @@ from ..inputs.printable import printable
 from ..inputs.validation import Source
 from .accepted_failure import AcceptedFailure, Text
 from .commands import Command, ScriptLine, long_form
+from .connection_strings import is_refused_as_command
 from .outage import OutageTerms
 from .own_load import AnyLoad, OwnLoad, OwnPassword, Time
 from .passwords import Secret, parse_secret
@@ -131,6 +132,9 @@ class Check(Command):
         for key, kinds in ONLY_WITH.items():
             if key in self.model_fields_set and kind not in kinds:
                 raise Mistake(key.rstrip("_"), given=f"with {kind}", allowed=f"with {' or '.join(kinds)}")
+        if isinstance(self.command, str) and is_refused_as_command(self.command):
+            allowed = "a command, {http: URL} without a login, or {sql: QUERY, in: HOST}"
+            raise Mistake(given="the address of a server", allowed=allowed)
         if self.sql and not self.in_:
             raise Mistake("in", "is required but missing; it names the database's service or node")
         least, most = (300, 599) if self.http else (1, 123)
@@ -144,6 +148,11 @@ class Check(Command):
     def secret(self) -> Secret:
         """The check's password."""
         return parse_secret(self.password)
+
+    @property
+    def passwords(self) -> dict[str, Secret]:
+        """The check's password by its key, as a load has its passwords."""
+        return {"password": self.secret} if self.password else {}
 
     def misfits(self, rule: str) -> Iterator[Mistake]:
         """Yield a problem for each key that has no meaning under a rule."""
@@ -321,7 +330,7 @@ class LoadAndPromises(HandWritten):
         """The loads and the checks that have a password, by their keys."""
         every: dict[str, OwnLoad | Check] = {load_key(name): load for name, load in self.named_loads.items()}
         every |= {f"{rule}.{name}": check for rule, name, check in self.checks}
-        return {key: user for key, user in every.items() if user.secret != Secret()}
+        return {key: user for key, user in every.items() if user.passwords}
 
     @property
     def test_commands(self) -> dict[str, Command]:
@@ -343,7 +352,7 @@ class LoadAndPromises(HandWritten):
     @property
     def measures_losses(self) -> bool:
         """Whether anything finds lost writes together with the times at which they were acknowledged."""
-        return bool(self.acknowledged) or any(load.store for load in self.named_loads.values())
+        return bool(self.acknowledged) or any(load.store_kinds for load in self.named_loads.values())
 
     @model_validator(mode="after")
     def _sound_tests(self) -> LoadAndPromises:
@@ -354,7 +363,7 @@ class LoadAndPromises(HandWritten):
                 problems.append(
                     Mistake(f"{rule}.{name}", given=f"also under {rules[name]}", allowed="each name once")
                 )
-        problems += self._load_problems()
+        problems += self.load_problems()
         if self.named_loads and self.antithesis:
             problems.append(
                 Mistake("antithesis", given="services together with load", allowed="true, or no load")
@@ -371,7 +380,8 @@ class LoadAndPromises(HandWritten):
             raise Mistakes(problems)
         return self
 
-    def _load_problems(self) -> Iterator[Mistake]:
+    def load_problems(self) -> Iterator[Mistake]:
+        """Yield what is wrong between the loads and the other keys."""
         if self.load and self.loads:
             yield Mistake("loads", given="together with load", allowed="one of them")
         for name, load in self.loads.items():

@@ -8,19 +8,18 @@ No error repeats the URL or the value of a parameter, as these may have a passwo
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 from urllib.parse import unquote
 
 from ...module_utils.mistake import Mistake
 from ...module_utils.stores.connection import ENCRYPTED
-from ...module_utils.values import not_among
 from .passwords import Secret, parse_secret
-from .url_request import HOST
+from .store_hosts import MAX_HOSTS as MAX_HOSTS
+from .store_hosts import Host, hosts_of_libpq, parse_hosts, writable_hosts
+from .store_parameters import TLS_FILES, parse_query, setting_of
 
 MAX_LENGTH = 4000
-MAX_HOSTS = 16
 
 
 class Scheme(NamedTuple):
@@ -33,71 +32,39 @@ class Scheme(NamedTuple):
 
 
 SCHEMES = {
-    "postgresql": Scheme("postgresql", 5432),
-    "postgres": Scheme("postgresql", 5432),
-    "mysql": Scheme("mysql", 3306),
-    "mysql2": Scheme("mysql", 3306),
-    "mariadb": Scheme("mysql", 3306),
-    "redis": Scheme("redis", 6379),
-    "rediss": Scheme("redis", 6379, "require"),
-    "redis+sentinel": Scheme("redis", 26379, asks_sentinel=True),
+    **dict.fromkeys(("postgresql", "postgres", "pgsql", "postgis"), Scheme("postgresql", 5432)),
+    **dict.fromkeys(("mysql", "mysql2", "mariadb"), Scheme("mysql", 3306)),
+    **dict.fromkeys(("redis", "valkey"), Scheme("redis", 6379)),
+    **dict.fromkeys(("rediss", "valkeys"), Scheme("redis", 6379, "require")),
+    **dict.fromkeys(("redis+sentinel", "sentinel"), Scheme("redis", 26379, asks_sentinel=True)),
     "rediss+sentinel": Scheme("redis", 26379, "require", asks_sentinel=True),
-    "amqp": Scheme("amqp", 5672),
+    **dict.fromkeys(("amqp", "pyamqp"), Scheme("amqp", 5672)),
     "amqps": Scheme("amqp", 5671, "require"),
 }
-# JDBC and SQLAlchemy add their own name, or that of a driver.
-STORE_URL = re.compile(
-    r"\s*(?:jdbc:)?(?P<scheme>rediss?[+-]sentinel|postgres(?:ql)?|mysql2?|mariadb|rediss?|amqps?)(?:\+\w+)?"
-    r"://(?P<rest>.*?)\s*",
-    re.IGNORECASE | re.DOTALL,
+_SCHEME_NAMES = "|".join(name.replace("+", "[+-]") for name in sorted(SCHEMES, key=len, reverse=True))
+# JDBC and SQLAlchemy add their own name, that of a driver, or a way to use several hosts.
+_START = re.compile(
+    rf"\s*(?:jdbc:)?(?P<scheme>{_SCHEME_NAMES})(?:\+(?P<driver>\w+))?"
+    r"(?::(?P<mode>sequential|failover|loadbalance|load-balance-read|replication))?://",
+    re.IGNORECASE,
 )
-_AFTER_LOGIN = r"(?P<hosts>[^/?#@]*)(?:/(?P<path>[^?#@]*))?(?:\?(?P<query>[^#]*))?(?:#(?P<fragment>.*))?"
-# People leave `@`, `/`, `?` and `#` in a password. Then the login reaches to the last `@`.
-_READINGS = (
-    re.compile(rf"(?:(?P<login>[^/?#]*)@)?{_AFTER_LOGIN}"),
-    re.compile(rf"(?P<login>.*)@{_AFTER_LOGIN}"),
+_BEFORE_NEXT_URL = re.compile(r"(?:[;,] ?| )(?=[a-z][\w+:-]{0,40}://)", re.IGNORECASE)
+_AFTER_LOGIN = re.compile(
+    r"(?P<hosts>[^/?#@]*)(?:/(?P<path>[^?#@]*))?(?:\?(?P<query>[^#]*))?(?:#(?P<fragment>[^@]*))?"
 )
-
-_LOGIN = {"user": "user", "username": "user", "password": "password"}
-_TLS_OF_SQL = {"sslmode": "tls", "ssl": "tls", "sslcert": "certificate", "sslkey": "key"}
-_OF_LIBPQ = (
-    "target_session_attrs", "connect_timeout", "application_name", "options", "channel_binding", "gssencmode",
-    "load_balance_hosts", "tcp_user_timeout", "keepalives", "keepalives_idle", "keepalives_interval",
-    "keepalives_count", "client_encoding",
-)  # fmt: skip
-PARAMETERS: dict[str, dict[str, str]] = {
-    "postgresql": {
-        **_LOGIN, **_TLS_OF_SQL, "sslrootcert": "ca", "dbname": "database", "targetServerType": "server_type",
-        **{name: name for name in _OF_LIBPQ},
-    },
-    "mysql": {
-        **_LOGIN, **_TLS_OF_SQL, "useSSL": "tls", "tls": "tls", "ssl_ca": "ca", "charset": "charset",
-    },
-    "redis": {
-        **_LOGIN, "db": "database", "ssl_cert_reqs": "verify", "ssl_ca_certs": "ca",
-        "ssl_certfile": "certificate", "ssl_keyfile": "key", "sentinelMasterId": "master",
-    },
-    "amqp": {"verify": "verify", "cacertfile": "ca", "certfile": "certificate", "keyfile": "key"},
-}  # fmt: skip
-"""By kind, what each parameter sets. Capitals, `-` and `_` in its name do not matter."""
-WORDS = {
-    "tls": {
-        "disable": "disable", "disabled": "disable", "false": "disable", "allow": "allow", "prefer": "prefer",
-        "preferred": "prefer", "require": "require", "required": "require", "true": "require",
-        "verify-ca": "verify-ca", "verify-full": "verify-full", "verify-identity": "verify-full",
-    },
-    "verify": {
-        "none": "require", "verify_none": "require", "required": "verify-ca", "verify_peer": "verify-ca",
-    },
-    "server_type": {"any": "any", "primary": "read-write", "master": "read-write"},
-}  # fmt: skip
-"""The values of the settings that are a choice, in the words of libpq."""
-TLS_FILES = ("ca", "certificate", "key")
+_TRANSPORTS = ("cluster", "socket", "unix", "srv", "ssl", "tls")
+"""Words after a `+` that are no driver: they change where or how a client connects."""
+_BALANCING_MODES = ("loadbalance", "failover")
+_MODES_WITH_REPLICAS = ("replication", "load-balance-read")
+SENTINEL_FORM = "redis+sentinel://HOST,HOST/MASTER/0"
 
 
 @dataclass(frozen=True)
 class StoreUrl:
-    """The parts of a URL. `database` is also the number of one in Redis, or a broker's virtual host."""
+    """The parts of a URL. `database` is also the number of one in Redis, or a broker's virtual host.
+
+    The consent of attached hosts covers its `repr`, so a further field there would ask all users again.
+    """
 
     kind: str
     hosts: list[tuple[str, int]]
@@ -110,64 +77,117 @@ class StoreUrl:
     tls_files: dict[str, str] = field(default_factory=dict)
     options: dict[str, str] = field(default_factory=dict)
     """Further parameters, which the driver gets."""
+    sentinel_password: Secret = field(default_factory=Secret, repr=False)
+    warnings: list[str] = field(default_factory=list, repr=False)
+    """A sentence on each part of the URL that the load does not follow."""
 
 
-def is_store_url(text: str) -> bool:
-    """Return whether a text begins like the URL of a database or a broker."""
-    return bool(STORE_URL.fullmatch(text[:MAX_LENGTH]))
+class _Reading(NamedTuple):
+    """One way to split a URL. There can be several, as people leave `@`, `/`, `?` and `#` in a password."""
+
+    login: str
+    hosts: list[Host]
+    path: str
+    query: str
+    fragment: str | None
 
 
-def parse_store_url(text: str) -> StoreUrl:
-    """Return the parts of a text that `is_store_url`; raises a Mistake."""
-    whole = STORE_URL.fullmatch(text) if len(text) <= MAX_LENGTH else None
-    if not (whole and whole["rest"].isprintable()):
+def scheme_of(text: str) -> Scheme | None:
+    """Return the scheme of a text that begins like the URL of a database or a broker; else None."""
+    start = _START.match(text)
+    return SCHEMES[start["scheme"].lower().replace("-", "+")] if start else None
+
+
+def parse_store_url(text: str, has_password: bool = False) -> StoreUrl:
+    """Return the parts of a URL, or of a list of URLs that differ only in their hosts; raises a Mistake.
+
+    `has_password` says that the load has the key `password`, so one word before the `@` is a user.
+    """
+    if len(text) > MAX_LENGTH or not text.strip().isprintable():
         raise Mistake(given="a long or broken URL", allowed=f"one line of at most {MAX_LENGTH} characters")
-    scheme = SCHEMES[whole["scheme"].lower().replace("-", "+")]
-    for reading in _READINGS:
-        parts = reading.fullmatch(whole["rest"])
-        if parts and (hosts := _hosts(parts["hosts"], scheme.port)):
-            return _complete(scheme, hosts, parts)
-    allowed = (
-        f"up to {MAX_HOSTS} IPv4 addresses or names, as in {scheme.kind}://USER@HOST:PORT,HOST:PORT/NAME"
-    )
-    raise Mistake(given="a URL without valid hosts", allowed=allowed)
+    texts = _BEFORE_NEXT_URL.split(text.strip())
+    if len(texts) > 1:
+        texts[-1] = texts[-1].removesuffix(";")
+    first, *others = [_parse_one(each.strip(), has_password) for each in texts]
+    hosts = list(first.hosts)
+    for other in others:
+        if replace(other, hosts=first.hosts) != first:
+            raise _differing_urls()
+        hosts += other.hosts
+    if len(hosts) > MAX_HOSTS:
+        raise _invalid_hosts(first.kind)
+    return replace(first, hosts=hosts)
 
 
-def _hosts(text: str, usual_port: int) -> list[tuple[str, int]]:
-    """Return the hosts of a URL; none if any is not valid."""
-    hosts = []
-    for entry in text.split(","):
-        name, colon, port = entry.strip().partition(":")
-        has_valid_port = not colon or (re.fullmatch(r"[0-9]{1,5}", port) and 0 < int(port) < 2**16)
-        if not (HOST.fullmatch(name) and has_valid_port):
-            return []
-        hosts.append((name, int(port or usual_port)))
-    return hosts if len(hosts) <= MAX_HOSTS else []
+def _differing_urls() -> Mistake:
+    allowed = "one URL with all hosts, as in amqp://USER@HOST,HOST/VHOST, or each URL under `loads`"
+    return Mistake(given="several URLs that differ in more than their hosts", allowed=allowed)
 
 
-def _complete(scheme: Scheme, hosts: list[tuple[str, int]], parts: re.Match[str]) -> StoreUrl:
-    user, has_colon, password = (parts["login"] or "").partition(":")
-    if scheme.kind == "redis" and not has_colon:  # as for redis-cli, one word is the password
-        user, password = "", user
-    settings = {"user": unquote(user), "password": unquote(password), "tls": scheme.tls_mode}
-    settings |= _of_path(scheme, parts["path"] or "", parts["fragment"])
-    settings |= _of_query(parts["query"] or "", PARAMETERS[scheme.kind])
-    if "server_type" in settings:
-        settings["target_session_attrs"] = settings.pop("server_type")
-    files = {name: settings.pop(name) for name in TLS_FILES if name in settings}
-    url = StoreUrl(
-        kind=scheme.kind,
-        hosts=hosts,
-        user=settings.pop("user"),
-        password=parse_secret(settings.pop("password")),
-        database=settings.pop("database", ""),
-        master=settings.pop("master", ""),
-        tls_mode=_tls_mode(scheme, settings.pop("tls"), settings.pop("verify", ""), bool(files)),
-        tls_files=files,
-        options=settings,
-    )
+def _invalid_hosts(kind: str) -> Mistake:
+    allowed = f"up to {MAX_HOSTS} IPv4 addresses or names, as in {kind}://USER@HOST:PORT,HOST:PORT/NAME"
+    return Mistake(given="a URL without valid hosts", allowed=allowed)
+
+
+def _parse_one(text: str, has_password: bool) -> StoreUrl:
+    start = _START.match(text)
+    scheme = scheme_of(text)
+    if not (start and scheme):
+        raise _differing_urls()
+    transport = (start["driver"] or "").lower()
+    if transport in _TRANSPORTS:
+        allowed = f"{scheme.kind}://HOST,HOST with the servers' addresses; for TLS, rediss, amqps or sslmode"
+        raise Mistake(given=f"a URL with +{transport}", allowed=allowed)
+    reading = _choose_reading(text[start.end() :], scheme)
+    settings = _of_login(reading.login, scheme, has_password or _has_parameter(reading, scheme, "password"))
+    settings |= _of_path(scheme, reading.path, reading.fragment)
+    query = parse_query(reading.query, scheme.kind)
+    settings |= query.settings
+    hosts = _all_hosts(reading.hosts, settings.pop("host", ""), settings.pop("port", ""), scheme)
+    hosts, host_warnings = _hosts_for_writes(hosts, (start["mode"] or "").lower())
+    url = _assemble(scheme, hosts, settings, [*host_warnings, *query.warnings])
     _check(url, scheme)
     return url
+
+
+def _choose_reading(rest: str, scheme: Scheme) -> _Reading:
+    """Return the reading with the shortest login that leaves a `@` only in the value of a known parameter."""
+    for end_of_login in [-1, *(sign.start() for sign in re.finditer("@", rest))]:
+        reading = _read(rest, end_of_login, scheme)
+        if reading is None:
+            continue
+        pairs_with_sign = [pair.partition("=") for pair in reading.query.split("&") if "@" in pair]
+        if any("@" in name for name, _equals, _value in pairs_with_sign):
+            continue  # no name has that sign, so the login goes on
+        if all(setting_of(name, scheme.kind) for name, _equals, _value in pairs_with_sign):
+            return reading
+        given = "a URL with a @ that may be part of a parameter or end the password"
+        raise Mistake(given=given, allowed="one with %40 for each @ in its password and its parameters")
+    raise _invalid_hosts(scheme.kind)
+
+
+def _read(rest: str, end_of_login: int, scheme: Scheme) -> _Reading | None:
+    """Return the reading whose login ends at an index; None if no hosts follow."""
+    parts = _AFTER_LOGIN.fullmatch(rest, end_of_login + 1)
+    if parts is None:
+        return None
+    login = rest[: max(end_of_login, 0)]
+    hosts = parse_hosts(parts["hosts"], scheme.port)
+    reading = _Reading(login, hosts, parts["path"] or "", parts["query"] or "", parts["fragment"])
+    has_hosts_in_query = not parts["hosts"] and _has_parameter(reading, scheme, "host")
+    return reading if hosts or has_hosts_in_query else None
+
+
+def _has_parameter(reading: _Reading, scheme: Scheme, setting: str) -> bool:
+    names = (pair.partition("=")[0] for pair in reading.query.split("&"))
+    return any(setting_of(name, scheme.kind) == setting for name in names)
+
+
+def _of_login(login: str, scheme: Scheme, has_password: bool) -> dict[str, str]:
+    user, has_colon, password = login.partition(":")
+    if scheme.kind == "redis" and not has_colon and not has_password:  # as for redis-cli
+        return {"user": "", "password": unquote(user)}
+    return {"user": unquote(user), "password": unquote(password)}
 
 
 def _of_path(scheme: Scheme, path: str, fragment: str | None) -> dict[str, str]:
@@ -182,27 +202,48 @@ def _of_path(scheme: Scheme, path: str, fragment: str | None) -> dict[str, str]:
     return {"master": unquote(master), "database": database}
 
 
-def _of_query(query: str, parameters: Mapping[str, str]) -> dict[str, str]:
-    settings = {}
-    for pair in filter(None, query.split("&")):
-        given, _equals, value = map(unquote, pair.partition("="))
-        setting = _chosen(given, parameters)
-        if setting is None:
-            raise not_among("", given, parameters, ", the parameters of such a URL")
-        settings[setting] = value
-        if setting in WORDS:
-            word = _chosen(value, WORDS[setting])
-            if word is None:
-                raise Mistake(given=f"another value of {given}", allowed=", ".join(WORDS[setting]))
-            settings[setting] = word
-    return settings
+def _all_hosts(before_path: list[Host], names: str, ports: str, scheme: Scheme) -> list[Host]:
+    """Return the hosts before a URL's path, or else those of libpq's parameters `host` and `port`."""
+    if before_path and (names or ports):
+        allowed = "postgresql://USER@HOST:PORT/DATABASE"
+        raise Mistake(given="a URL with hosts, and also the parameter host or port", allowed=allowed)
+    hosts = before_path or hosts_of_libpq(names, ports, scheme.port)
+    if not hosts:
+        raise _invalid_hosts(scheme.kind)
+    return hosts
 
 
-def _chosen(given: str, choices: Mapping[str, str]) -> str | None:
-    def plain(name: str) -> str:
-        return re.sub(r"[-_]", "", name.lower())
+def _hosts_for_writes(hosts: list[Host], mode: str) -> tuple[list[Host], list[str]]:
+    """Return the hosts that get writes in a mode of JDBC, and the warnings about that mode."""
+    writable = writable_hosts(hosts, mode in _MODES_WITH_REPLICAS)
+    if not writable:
+        raise Mistake(given="a URL with only replicas", allowed="one with a host that takes writes")
+    warnings = []
+    if len(writable) < len(hosts):
+        warnings.append("the load leaves out the replicas, as JDBC sends no writes to them")
+    if mode in _BALANCING_MODES and len(writable) > 1:
+        warnings.append("the load does not balance: it writes to one host until that fails")
+    return writable, warnings
 
-    return {plain(name): meaning for name, meaning in choices.items()}.get(plain(given))
+
+def _assemble(scheme: Scheme, hosts: list[Host], settings: dict[str, str], warnings: list[str]) -> StoreUrl:
+    if "server_type" in settings:
+        settings["target_session_attrs"] = settings.pop("server_type")
+    files = {name: settings.pop(name) for name in TLS_FILES if name in settings}
+    mode = settings.pop("tls", scheme.tls_mode)
+    return StoreUrl(
+        kind=scheme.kind,
+        hosts=[(host.name, host.port) for host in hosts],
+        user=settings.pop("user"),
+        password=parse_secret(settings.pop("password")),
+        sentinel_password=parse_secret(settings.pop("sentinel_password", "")),
+        database=settings.pop("database", ""),
+        master=settings.pop("master", ""),
+        tls_mode=_tls_mode(scheme, mode, settings.pop("verify", ""), bool(files)),
+        tls_files=files,
+        options=settings,
+        warnings=warnings,
+    )
 
 
 def _tls_mode(scheme: Scheme, mode: str, verifying_mode: str, has_files: bool) -> str:
@@ -217,14 +258,20 @@ def _tls_mode(scheme: Scheme, mode: str, verifying_mode: str, has_files: bool) -
 
 
 def _check(url: StoreUrl, scheme: Scheme) -> None:
-    if "{{" in f"{url.user}{url.database}{url.master}{url.tls_files}{url.options}":
-        raise Mistake(given="a URL with a variable outside its password", allowed="one only as the password")
+    stored_in_plan = f"{url.user} {url.database} {url.master} {url.tls_files} {url.options}"
+    if re.search(r"(?i)(password|pwd)=", stored_in_plan):
+        allowed = f"{url.kind}://USER:PASSWORD@HOST/NAME?PARAMETER=VALUE&PARAMETER=VALUE"
+        raise Mistake(given="a URL with a password inside another part", allowed=allowed)
     if url.kind in ("postgresql", "mysql") and not url.user:
         raise Mistake(given="a URL without a user", allowed=f"{url.kind}://USER@HOST/DATABASE")
     if url.kind == "mysql" and not url.database:
         raise Mistake(given="a URL without a database", allowed="mysql://USER@HOST/DATABASE")
     if url.kind == "redis" and not re.fullmatch(r"[0-9]{0,5}", url.database):
         raise Mistake(given="a URL whose database is no number", allowed="redis://HOST/0")
-    if bool(url.master) != scheme.asks_sentinel:
-        allowed = "redis+sentinel://HOST,HOST/MASTER, or redis://HOST"
-        raise Mistake(given=f"a URL {'with' if url.master else 'without'} a master", allowed=allowed)
+    if scheme.asks_sentinel and not url.master:
+        advice = "Celery has that name as master_name in its transport options"
+        raise Mistake(given="a URL without the name of the master", allowed=SENTINEL_FORM, advice=advice)
+    if not scheme.asks_sentinel and (url.master or url.sentinel_password != Secret()):
+        raise Mistake(
+            given="a URL with a parameter for Sentinel", allowed=f"{SENTINEL_FORM}, or redis://HOST"
+        )

@@ -377,7 +377,7 @@ class System(LoadAndPromises):
         """Return the certificates in the loads' URLs, apart from those that the sending host has itself."""
         files = {}
         for name, load in self.named_loads.items():
-            for setting, path in load.store.tls_files.items() if load.store else ():
+            for setting, path in load.tls_files.items():
                 if not path.startswith("/"):
                     files[f"{load_key(name)}.url ({setting})"] = path
         return files

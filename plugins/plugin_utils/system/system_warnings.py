@@ -12,12 +12,14 @@ from typing import Any
 from ...module_utils.checks.http_request import ID_PLACEHOLDER
 from ...module_utils.mistake import Mistake
 from ...module_utils.workload import workload_class
+from ..inputs.secrets import text_without_secrets
 from ..inputs.validation import key_text, no_effect
 from . import counting_query
 from .actions import Action
 from .client_warnings import client_warnings
 from .clients import Client
 from .image_system import TEMPLATED
+from .own_load import OwnLoad
 from .promises import ACKNOWLEDGED, EXACTLY_ONCE, load_key
 from .reset_steps import ResetStep
 from .role_files import never_reads
@@ -34,15 +36,11 @@ PROBES = ("health", "read", "write", "version")
 def system_warnings(system: System, data: dict[str, Any], role: Path) -> Iterator[Mistake]:
     """Yield a warning for each such part; `data` is the file as it was written."""
     container = {key: each for key, each in (data.get("container") or {}).items() if key not in TEMPLATED}
-    with_variables = {key for key, user in system.with_passwords.items() if user.secret.variable}
-    expanded = {f"{key}{part}" for key in with_variables for part in ("", ".url", ".password")}
-    if f"{ACKNOWLEDGED}.{EXACTLY_ONCE}" in with_variables:
-        expanded.add(f"{ACKNOWLEDGED}.password")
+    expanded = set(_keys_with_variables(system))
     templated = {key: data[key] for key in data if key not in EXPANDED} | {"container": container}
     yield from (warning for warning in template_warnings(templated) if warning.key not in expanded)
     for name, load in system.named_loads.items():
-        if load.request and not load.with_id and ID_PLACEHOLDER in f"{load.url} {load.body}":
-            yield Mistake(load_key(name), f"{ID_PLACEHOLDER} is sent as it is written; add `with_id: true`")
+        yield from url_warnings(name, load)
     yield from _urls_as_commands(system)
     yield from _counting_checks(system)
     for key in () if system.units else system.exit_rules:
@@ -67,9 +65,30 @@ def system_warnings(system: System, data: dict[str, Any], role: Path) -> Iterato
         yield from _of_client_options(system, system.client)
 
 
+def _keys_with_variables(system: System) -> Iterator[str]:
+    """Yield the keys of loads and checks whose variables are looked up, in their long and short forms."""
+    for name, load in system.named_loads.items():
+        if load.url:
+            yield from (load_key(name), f"{load_key(name)}.url")
+    for key, user in system.with_passwords.items():
+        for setting, secret in user.passwords.items():
+            if secret.variable:
+                yield f"{key}.{setting}"
+            if secret.variable and key == f"{ACKNOWLEDGED}.{EXACTLY_ONCE}":
+                yield f"{ACKNOWLEDGED}.{setting}"
+
+
+def url_warnings(name: str, load: OwnLoad) -> Iterator[Mistake]:
+    """Yield a warning for each part of a load's URL that does not do what it seems to."""
+    if load.request and not load.with_id and ID_PLACEHOLDER in f"{load.url} {load.body}":
+        yield Mistake(load_key(name), f"{ID_PLACEHOLDER} is sent as it is written; add `with_id: true`")
+    if store := load.store:
+        yield from (Mistake(f"{load_key(name)}.url", warning) for warning in store.warnings)
+
+
 def _urls_as_commands(system: System) -> Iterator[Mistake]:
     for key, command in system.test_commands.items():
-        if isinstance(command.line, str) and (url := intended_url(command.line)):
+        if isinstance(command.line, str) and (url := text_without_secrets(intended_url(command.line))):
             request = url if command is system.load else f'{{http: "{url}"}}'
             yield Mistake(key, f"is run as a command; for a request, write {request}")
 

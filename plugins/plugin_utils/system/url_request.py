@@ -46,10 +46,14 @@ def checked_url(given: str) -> str:
         is_valid = parts.port != 0 and HOST.fullmatch(parts.hostname or "")
     except ValueError:
         is_valid = False
-    if "@" in re.split(r"[/?]", given.partition("//")[2])[0]:
+    authority = re.split(r"[/?#]", given.partition("//")[2])[0]
+    # A password that starts with one of those signs leaves an empty port behind.
+    if "@" in authority or (authority.endswith(":") and "@" in given):
         raise Mistake(given="a URL with a user", allowed="one without, and Authorization under headers")
     if not (is_valid and URL_ALONE.fullmatch(given)):
         raise Mistake(given=quoted(given), allowed=allowed)
+    if re.search(r"(?i)[;,]https?://", given.partition("?")[0]):
+        raise Mistake(given="a list of URLs", allowed="one URL, or each URL with a name under `loads`")
     return given.strip()
 
 

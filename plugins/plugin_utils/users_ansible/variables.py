@@ -53,8 +53,13 @@ def write_playbook(folder: Path, seen_as: Path, home: Path, names: Iterable[str]
 
 def parse_answers(text: str) -> dict[str, str]:
     """Return the values that the playbook has written; raises InputError if hosts disagree. Pure."""
+    return agreed_values(map(json.loads, text.splitlines()))
+
+
+def agreed_values(of_hosts: Iterable[tuple[str, str]]) -> dict[str, str]:
+    """Return each variable's value from those of all hosts; raises InputError if these disagree. Pure."""
     values: dict[str, str] = {}
-    for name, value in map(json.loads, text.splitlines()):
+    for name, value in of_hosts:
         if values.setdefault(name, value) != value:
             problem = f"variable {name}: given one that differs between hosts"
             raise InputError(Mistake("system.yml", problem, allowed="one value for all hosts that have it"))

@@ -20,9 +20,10 @@ DOCKERS_KEYS = {"molecule_lab/description.py": "registry"}
 OF_THE_CLIENT = ("system/clients.py", "project/server_address.py", "project/trial.py")
 OF_THE_LOAD = (
     "system/store_url.py", "records/plan_load.py", "stores/connection.py", "cluster/attached_terms.py",
-    "agent/port_probes.py", "twin/load_proposal.py",
+    "agent/port_probes.py", "twin/load_proposal.py", "system/store_parameters.py",
 )  # fmt: skip
 PROTOCOLS = dict.fromkeys((*OF_THE_CLIENT, *OF_THE_LOAD), "postgresql")
+SCHEMES_OF_URLS = {"sentinel"}
 # Names that are also common words.
 OTHER_MEANINGS = {
     "action",
@@ -71,4 +72,6 @@ def test_a_name_is_used_in_its_own_place_only(names):
         default = {
             name for end, name in (DEFAULTS | DOCKERS_KEYS | PROTOCOLS).items() if str(path).endswith(end)
         }
+        if path.name == "store_url.py":
+            default |= SCHEMES_OF_URLS
         assert not (named_in(path) & own) - default - {path.stem}, path

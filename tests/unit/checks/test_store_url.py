@@ -83,12 +83,23 @@ def test_any_url_is_read_or_refused_without_its_password(scheme, rest):
 @pytest.mark.parametrize(
     ("keys", "key"),
     [
-        ({"load": f"postgresql://app:{SECRET}@db/shop?pool=5"}, "load.url"),
+        ({"load": f"postgresql://app:{SECRET}@db/shop?sslmod=require"}, "load.url"),
         ({"load": f"postgresql://app:{SECRET}@db:99999/shop"}, "load.url"),
         ({"load": f"mysql://app:{SECRET}@db"}, "load.url"),
         ({"load": "postgresql://db/shop"}, "load.url"),
         ({"load": "postgresql://app:{{ lookup('pipe', 'id') }}@db"}, "load.url"),
-        ({"load": "postgresql://{{ user }}@db"}, "load.url"),
+        ({"load": "postgresql://{{ user | default('app') }}@db"}, "load.url"),
+        ({"load": {"url": "redis://db", "sentinel_password": SECRET}}, "load.sentinel_password"),
+        ({"load": {"url": "http://app/", "sentinel_password": SECRET}}, "load.sentinel_password"),
+        (
+            {
+                "load": {
+                    "url": f"redis+sentinel://db/main?sentinel_password={SECRET}",
+                    "sentinel_password": "b",
+                }
+            },
+            "load.sentinel_password",
+        ),
         ({"load": f"redis://:{SECRET}@db?ssl_ca_certs=/ca.pem"}, "load.url"),
         ({"load": "redis+sentinel://db"}, "load.url"),
         ({"load": {"url": f"mongodb://app:{SECRET}@db"}}, "load.url"),
@@ -146,6 +157,31 @@ def test_only_the_host_that_needs_a_written_password_gets_it_and_no_plan_has_it(
         "main-db": ["{{ not a name"],
     }
     assert json.loads(text)["load"][0]["store"]["password_variable"] in values["observer1"]
+
+
+@pytest.mark.parametrize(
+    "load",
+    [
+        {"url": "redis+sentinel://:server-word@queue/main", "sentinel_password": SECRET},
+        {"url": f"redis+sentinel://:server-word@queue/main?sentinel_password={SECRET}"},
+    ],
+)
+def test_the_sending_host_gets_the_password_of_the_sentinels_under_the_name_in_the_plan(load):
+    text = plan_text(application(load=load))
+    store = json.loads(text)["load"][0]["store"]
+    observer = read_inventory(node_count=6, partition_tolerance=1, allow_outages=True)["hostvars"][
+        "observer1"
+    ]
+    assert client_values(client_names(observer), observer) == {
+        store["password_variable"]: "server-word",
+        store["sentinel_password_variable"]: SECRET,
+    }
+    assert SECRET not in text
+
+
+def test_a_plan_names_no_password_of_the_sentinels_if_there_is_none():
+    store = json.loads(plan_text(application(load="redis+sentinel://queue/main")))["load"][0]["store"]
+    assert "sentinel_password_variable" not in store
 
 
 def test_a_variable_as_the_password_gets_no_warning_but_an_id_that_is_not_replaced_does():

@@ -199,7 +199,7 @@ def test_a_url_alone_is_sent_fifty_times_a_second_and_a_scenario_can_change_that
     [
         ("http://", {}, "allowed: a URL such as"),
         ("http://app:99999/", {}, "allowed: a URL such as"),
-        ({"url": "app/x"}, {}, "allowed: a URL such as"),
+        ({"url": "app/x"}, {}, "allowed: http://HOST/PATH"),
         ("http://me:secret@app/", {}, "given a URL with a user"),
         ({"url": "http://app/", "users": 2}, {}, "users: given with a url"),
         ({"url": "http://app/", "command": "x"}, {}, "given command and url"),

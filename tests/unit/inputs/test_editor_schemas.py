@@ -39,7 +39,7 @@ def models_in(annotation, models):
 
 def is_taken(model, key, value):
     """Whether the key itself has no error. A further, unknown key keeps the rules between keys out."""
-    if key == "password" and not isinstance(value, (str, int, float)):
+    if key.endswith("password") and not isinstance(value, (str, int, float)):
         return value == {"variable": "a"} and issubclass(model, Client)  # any other is taken only to hide it
     if key == "proxy_repeats" and type(value) is int:  # taken only because 1 == True in Python
         return False
