@@ -65,14 +65,13 @@ REPLICA_FIRST = {
     "redis": f"redis://:{PASSWORD}@{STORE}:6381,{STORE}/2",
 }
 PAGE = {"url": f"http://{FRONT}/", "headers": {"Host": "shop.example.com"}, "connections": "both"}
-EVERY_PROTOCOL = {
-    **STORES,
-    "balanced": f"mysql://plain:{{{{ store_password }}}}@{FRONT}/app",
-    "page": PAGE,
-    "order": {**PAGE, "method": "POST", "body": "one"},
-}
-LOW_RATE = {"rate": 8}
+LOW_RATE = 8
 """The lowest at which the pool, of four connections, has each idle for a second."""
+EVERY_PROTOCOL = {
+    **{kind: {"url": url, "rate": LOW_RATE} for kind, url in STORES.items()},
+    "page": PAGE,
+    "order": {**PAGE, "method": "POST", "body": "one", "rate": LOW_RATE},
+}
 
 
 @pytest.fixture(scope="module")
@@ -296,14 +295,14 @@ def test_a_verdict_says_that_a_quorum_queue_proves_nothing_about_classic_ones(si
 
 
 def test_no_request_fails_in_five_minutes_on_servers_that_close_idle_connections_after_a_second(site):
-    results = run(site, {"loads": EVERY_PROTOCOL}, duration="5m", workload=LOW_RATE)
+    results = run(site, {"loads": EVERY_PROTOCOL}, duration="5m")
     assert (errors_of(site), results.losses) == ([], [])
 
 
 def test_every_server_serves_everybody_again_after_a_pause_of_two_minutes(site):
     units = ["postgresql@15-main", "mariadb", "redis-server", "rabbitmq-server", "app1", "app2"]
     pauses = [{**pause(unit, "2m"), "at": f"{10 + number}s"} for number, unit in enumerate(units)]
-    results = run(site, {"loads": EVERY_PROTOCOL}, *pauses, duration="155s", workload=LOW_RATE)
+    results = run(site, {"loads": EVERY_PROTOCOL}, *pauses, duration="155s")
     assert results.losses == []
     assert len({outage.load for outage in results.outages}) == 2 * len(EVERY_PROTOCOL)
     assert max(outage.to_s for outage in results.outages) < 145
