@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import contextlib
-import re
 from typing import Any
 
 import hiredis
@@ -13,6 +12,8 @@ import hiredis
 from ....plugins.module_utils.stores.connection import Store, StoreConnection, password_of, tls_settings
 from .client_described import Failed
 from .client_redis import Session
+
+FULL_SHARE = 0.75
 
 
 def _session(store: Store, host: str, port: int, timeout_s: float) -> Session:
@@ -87,18 +88,20 @@ class Connection(StoreConnection):
         return [member.decode(errors="replace") for member in self._session.ask(["SMEMBERS", self.place])]
 
     def describe_eviction(self) -> str:
-        """Name the evictions since the server's start, if its policy can hit keys that never expire."""
+        """Name the evictions of a server that is full, if its policy can hit keys that never expire."""
         try:
             report = self._session.ask(["INFO"]).decode(errors="replace")
         except hiredis.ReplyError:  # for example, the user may not ask
             return ""
-        policy = re.search(r"^maxmemory_policy:(allkeys-\w+)", report, re.MULTILINE)
-        evicted = re.search(r"^evicted_keys:([1-9]\d*)", report, re.MULTILINE)
-        if not (policy and evicted):
+        fields = dict(line.split(":", 1) for line in report.splitlines() if ":" in line)
+        policy = fields.get("maxmemory_policy", "")
+        evicted = int(fields.get("evicted_keys", 0))
+        limit = int(fields.get("maxmemory", 0))
+        # The count is since the server's start. One that has lost its data in another way is no longer full.
+        is_full = limit > 0 and int(fields.get("used_memory", 0)) >= FULL_SHARE * limit
+        if not (policy.startswith("allkeys") and evicted and is_full):
             return ""
-        return (
-            f"Redis is full, and evicts keys by its maxmemory-policy {policy[1]} (evicted_keys: {evicted[1]})"
-        )
+        return f"Redis is full, and evicts keys by its maxmemory-policy {policy} (evicted_keys: {evicted})"
 
     def remove(self) -> None:
         """Delete the set."""

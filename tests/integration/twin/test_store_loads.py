@@ -271,13 +271,20 @@ def test_logins_that_time_out_do_not_make_mariadb_block_their_address_or_that_of
     assert not [error for error in errors_of(site) if "1129" in error]
 
 
-def test_writes_that_redis_has_evicted_are_not_called_lost(site):
+def test_writes_that_redis_has_evicted_are_not_called_lost_but_those_of_a_flush_afterwards_are(site):
     setting = f"{REDIS} CONFIG SET"
-    fill = f"{setting} maxmemory-policy allkeys-lru maxmemory 1; sleep 0.2; {setting} maxmemory 0"
-    keys = {"load": STORES["redis"], "actions": {"fill": {"shell": fill}}}
-    with changed(site, "true", f"{setting} maxmemory-policy noeviction; {REDIS} CONFIG RESETSTAT"):
-        results = run(site, keys, action("fill"), status=11)
-    assert doubts_of(results, "lost_writes") == [Doubt.BLIND_LOAD]
+    values = 'for number in range(3000): print("SET", number, "x" * 20000)'
+    actions = {
+        "fill": {"shell": f"python3 -c '{values}' | {REDIS} > /dev/null", "takes": "20s"},
+        "flush": {"shell": f"{REDIS} FLUSHALL"},
+    }
+    keys = {"load": STORES["redis"], "actions": actions}
+    undo = f"{setting} maxmemory-policy noeviction maxmemory 0; {REDIS} FLUSHALL"
+    with changed(site, f"{setting} maxmemory-policy allkeys-random maxmemory 5mb", undo):
+        evicted = run(site, keys, {**action("fill"), "for": "10s"}, status=11, duration="14s")
+        flushed = run(site, keys, action("flush"), status=10)
+    assert doubts_of(evicted, "lost_writes") == [Doubt.BLIND_LOAD]
+    assert failed_rules(flushed) == ["lost_writes"]
 
 
 def test_messages_that_a_policy_has_expired_are_not_called_lost(site):
