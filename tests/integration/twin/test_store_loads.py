@@ -301,11 +301,13 @@ def test_a_verdict_says_that_a_quorum_queue_proves_nothing_about_classic_ones(si
     assert doubts_of(results, "lost_writes") == doubts
 
 
+@pytest.mark.alone
 def test_no_request_fails_in_five_minutes_on_servers_that_close_idle_connections_after_a_second(site):
     results = run(site, {"loads": EVERY_PROTOCOL}, duration="5m")
     assert (errors_of(site), results.losses) == ([], [])
 
 
+@pytest.mark.alone
 def test_every_server_serves_everybody_again_after_a_pause_of_two_minutes(site):
     units = ["postgresql@15-main", "mariadb", "redis-server", "rabbitmq-server", "app1", "app2"]
     pauses = [{**pause(unit, "2m"), "at": f"{10 + number}s"} for number, unit in enumerate(units)]
