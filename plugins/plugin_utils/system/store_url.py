@@ -15,8 +15,7 @@ from urllib.parse import unquote
 from ...module_utils.mistake import Mistake
 from ...module_utils.stores.connection import ENCRYPTED
 from .passwords import Secret, parse_secret
-from .store_hosts import MAX_HOSTS as MAX_HOSTS
-from .store_hosts import Host, hosts_of_libpq, parse_hosts, writable_hosts
+from .store_hosts import MAX_HOSTS, Host, hosts_of_libpq, parse_hosts, writable_hosts
 from .store_parameters import TLS_FILES, parse_query, setting_of
 
 MAX_LENGTH = 4000

@@ -14,7 +14,7 @@ from pydantic import BaseModel, Field
 from ...module_utils.agent.site_survey import FIRST_EPHEMERAL_PORT
 from ..records.site_map import SiteMap
 from ..site_map.reach import busy_ends
-from ..system.store_url import MAX_HOSTS
+from ..system.store_hosts import MAX_HOSTS
 
 MAX_ENTRANCES = 40
 MAX_ALTERNATIVES = 3
