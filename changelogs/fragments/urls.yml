@@ -6,7 +6,8 @@ minor_changes:
   - The key ``sentinel_password`` gives a load the Sentinels' own password.
 bugfixes:
   - An address that the load did not know, such as ``mongodb://`` or a .NET string, ran as a shell command, and the plan stored its password. It is now refused with the forms to use, also as a check.
-  - Of two broker URLs with a semicolon, the first became part of the password.
+  - Of two broker URLs with a semicolon, the first became part of the password. A list in which each host has its own login is now refused.
+  - In a ``password`` parameter with ``#`` and then ``@``, the end of the password became the host. Such a URL is now refused.
   - Errors could show a part of a password with ``@`` and ``?``, of a URL under a wrong key, or of a line that is not valid YAML.
   - In ``redis://USER@HOST``, the word is the user if the load has the key or the parameter ``password``.
   - A suffix such as ``+ssl`` or ``+cluster`` after a URL's scheme was taken for a driver's name and ignored. It is now refused.

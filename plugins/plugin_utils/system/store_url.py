@@ -16,6 +16,7 @@ from ...module_utils.mistake import Mistake
 from ...module_utils.stores.connection import ENCRYPTED
 from .passwords import Secret, parse_secret
 from .store_hosts import MAX_HOSTS, Host, hosts_of_libpq, parse_hosts, writable_hosts
+from .store_login import ambiguous_at_sign, check_login, login_warnings
 from .store_parameters import TLS_FILES, parse_query, setting_of
 
 MAX_LENGTH = 4000
@@ -47,7 +48,7 @@ _START = re.compile(
     r"(?::(?P<mode>sequential|failover|loadbalance|load-balance-read|replication))?://",
     re.IGNORECASE,
 )
-_BEFORE_NEXT_URL = re.compile(r"(?:[;,] ?| )(?=[a-z][\w+:-]{0,40}://)", re.IGNORECASE)
+_BEFORE_NEXT_URL = re.compile(r"(?:[;,|] ?| )(?=[a-z][\w+:-]{0,40}://)", re.IGNORECASE)
 _AFTER_LOGIN = re.compile(
     r"(?P<hosts>[^/?#@]*)(?:/(?P<path>[^?#@]*))?(?:\?(?P<query>[^#]*))?(?:#(?P<fragment>[^@]*))?"
 )
@@ -138,13 +139,16 @@ def _parse_one(text: str, has_password: bool) -> StoreUrl:
         allowed = f"{scheme.kind}://HOST,HOST with the servers' addresses; for TLS, rediss, amqps or sslmode"
         raise Mistake(given=f"a URL with +{transport}", allowed=allowed)
     reading = _choose_reading(text[start.end() :], scheme)
+    check_login(reading.login, scheme.kind)
     settings = _of_login(reading.login, scheme, has_password or _has_parameter(reading, scheme, "password"))
     settings |= _of_path(scheme, reading.path, reading.fragment)
     query = parse_query(reading.query, scheme.kind)
     settings |= query.settings
     hosts = _all_hosts(reading.hosts, settings.pop("host", ""), settings.pop("port", ""), scheme)
     hosts, host_warnings = _hosts_for_writes(hosts, (start["mode"] or "").lower())
-    url = _assemble(scheme, hosts, settings, [*host_warnings, *query.warnings])
+    url = _assemble(
+        scheme, hosts, settings, [*login_warnings(reading.login), *host_warnings, *query.warnings]
+    )
     _check(url, scheme)
     return url
 
@@ -160,8 +164,7 @@ def _choose_reading(rest: str, scheme: Scheme) -> _Reading:
             continue  # no name has that sign, so the login goes on
         if all(setting_of(name, scheme.kind) for name, _equals, _value in pairs_with_sign):
             return reading
-        given = "a URL with a @ that may be part of a parameter or end the password"
-        raise Mistake(given=given, allowed="one with %40 for each @ in its password and its parameters")
+        raise ambiguous_at_sign()
     raise _invalid_hosts(scheme.kind)
 
 

@@ -18,6 +18,13 @@ from ..inputs.forms import also_takes
 URL_ALONE = re.compile(r"\s*https?://\S*\s*", re.IGNORECASE)
 SET_BY_THE_TESTBED = ("connection", "content-length", "transfer-encoding")
 HOST = re.compile(r"[\w-]{1,63}(\.[\w-]{1,63})*\.?", re.ASCII)
+_LOGIN = re.compile(
+    r"""
+      [^/?]* @
+    | [^/?#]* : ([/?] | \d*\#) .* @   # a sign in the password makes its start look like a port
+    """,
+    re.DOTALL | re.VERBOSE,
+)
 _WITHOUT_SCHEME = re.compile(
     r"""
     (   (\d{1,3}(\.\d{1,3}){3} | localhost) (:\d+)?
@@ -46,9 +53,7 @@ def checked_url(given: str) -> str:
         is_valid = parts.port != 0 and HOST.fullmatch(parts.hostname or "")
     except ValueError:
         is_valid = False
-    authority = re.split(r"[/?#]", given.partition("//")[2])[0]
-    # A password that starts with one of those signs leaves an empty port behind.
-    if "@" in authority or (authority.endswith(":") and "@" in given):
+    if _LOGIN.match(given.partition("//")[2]):
         raise Mistake(given="a URL with a user", allowed="one without, and Authorization under headers")
     if not (is_valid and URL_ALONE.fullmatch(given)):
         raise Mistake(given=quoted(given), allowed=allowed)

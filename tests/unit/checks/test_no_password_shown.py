@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import contextlib
+import itertools
 import json
 import random
 from pathlib import Path
@@ -15,8 +17,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
     parse_model,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.own_load import what_is_sent
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.own_load import OwnLoad
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.promises import LoadAndPromises
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.system_warnings import url_warnings
+from pydantic import ValidationError
 
 WORD = "zq"
 """A password is this word, several times, between signs. No message has these letters of its own."""
@@ -32,6 +36,9 @@ ADDRESSES = (
     "sentinel://:PASSWORD@a/1;sentinel://:PASSWORD@b/1",
     "amqp://app:PASSWORD@a/jobs;amqp://app:PASSWORD@b/jobs",
     "jdbc:mariadb:sequential://a,b/shop?user=app&password=PASSWORD",
+    "jdbc:postgresql://db:5432/shop?user=app&password=PASSWORD",
+    "redis://db/0?password=PASSWORD",
+    "amqp://app:PASSWORD@a:5672,app:PASSWORD@b:5672/jobs",
     "jdbc:sqlserver://db;user=app;password=PASSWORD",
     "app:PASSWORD@tcp(db)/shop",
     "mongodb://app:PASSWORD@db/shop",
@@ -56,6 +63,20 @@ OWN_KEYS = (
     "load: {url: 'redis+sentinel://a/main', sentinel_password: VALUE}",
     "load: app\nalways: {rows: {sql: SELECT 1, in: db, password: VALUE}}",
 )
+HOSTS_OF_ADDRESSES = {
+    "postgresql://app:PASSWORD@db/shop": ["db"],
+    "jdbc:postgresql://db:5432/shop?user=app&password=PASSWORD": ["db"],
+    "jdbc:postgresql://db:5432/shop;user=app;password=PASSWORD": ["db"],
+    "redis://db/0?password=PASSWORD": ["db"],
+    "redis://db:6379,password=PASSWORD": ["db"],
+    "redis+sentinel://a,b/main?sentinel_password=PASSWORD": ["a", "b"],
+    "amqp://app:PASSWORD@a:5672,app:PASSWORD@b:5672/jobs": ["a", "b"],
+    "amqp://app:PASSWORD@a/;app:PASSWORD@b/": ["a", "b"],
+    "amqp://app:PASSWORD@a/jobs|amqp://app:PASSWORD@b/jobs": ["a", "b"],
+    "redis://:PASSWORD@a,:PASSWORD@b/0": ["a", "b"],
+    "http://app:PASSWORD@web/": ["web"],
+    "http://app:12#PASSWORD@web/": ["web"],
+}
 PASSWORDS_FOR_EACH = 150
 
 
@@ -93,6 +114,17 @@ def test_nothing_shows_a_part_of_the_password_in_an_address(address, tmp_path):
         value = address.replace("PASSWORD", password).replace("QUOTED", quoted)
         text = rng.choice(PLACES).replace("VALUE", in_yaml(value, rng))
         assert WORD not in all_that_is_shown(text, tmp_path / "system.yml"), text
+
+
+@pytest.mark.parametrize(("address", "hosts"), HOSTS_OF_ADDRESSES.items())
+def test_no_pair_of_signs_in_a_password_changes_the_hosts_or_shows_a_part_of_it(address, hosts):
+    for first, second in itertools.product(sorted(set(SIGNS)), repeat=2):
+        url = address.replace("PASSWORD", f"{WORD}{first}{WORD}{second}{WORD}")
+        with contextlib.suppress(ValidationError):
+            load = OwnLoad.model_validate({"url": url})
+            planned = [name for name, _port in load.store.hosts] if load.store else [load.request["host"]]
+            assert planned == hosts, url
+            assert WORD not in repr(what_is_sent("own", "", load)), url
 
 
 @pytest.mark.parametrize("place", OWN_KEYS)
