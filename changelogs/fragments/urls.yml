@@ -5,7 +5,7 @@ minor_changes:
   - A URL parameter that means nothing to the load gets a warning instead of an error. One about TLS, the server or the login, or a misspelt one, is still an error.
   - The key ``sentinel_password`` gives a load the Sentinels' own password.
 bugfixes:
-  - An address that the load did not know, such as ``mongodb://`` or a .NET string, ran as a shell command, and the plan stored its password. It is now refused with the forms to use, also as a check.
+  - An address that the load did not know, such as ``mongodb://``, a .NET string or a whole setting like ``DATABASE_URL=...``, ran as a shell command, and the plan stored its password. It is now refused with the forms to use, also as a check.
   - Of two broker URLs with a semicolon, the first became part of the password. A list in which each host has its own login is now refused.
   - In a ``password`` parameter with ``#`` and then ``@``, the end of the password became the host. Such a URL is now refused.
   - Errors could show a part of a password with ``@`` and ``?``, of a URL under a wrong key, or of a line that is not valid YAML.

@@ -40,29 +40,64 @@ _SERVER_PROPERTIES = ("server", "host", "data source", "datasource", "address", 
 _LIKE_NO_PROGRAM = re.compile(
     r"""
       (jdbc|r2dbc|odbc|dbi|pgsql|postgres(ql)?|mysql|mariadb|sqlsrv|oci|sqlite|rediss?|amqps?|https?):\S.*
-    | [\w.%-]*:\S*@\S+                      # a login without a scheme
+    | failover:\(.*                          # ActiveMQ
+    | \w+/\S+@[\w.-]+:\d+[/:][\w.]+          # Oracle
+    | (//)?[\w.%-]*:\S*@\S+                 # a login without a scheme
     | [\w.%-]+@[\w.-]+([:/,(]\S*)?
     | [\w.-]+:\d+([,;]\ ?[\w.-]+:\d+)+(/\S*)?  # a list of hosts
     | [\w.:-]+(,[\w.:-]+)*,\ ?\w+=.*        # StackExchange.Redis
     """,
     re.IGNORECASE | re.VERBOSE,
 )
-_ONLY_ASSIGNS_A_URL = re.compile(
-    r"""(export )?\w+=["']?[a-z][\w+:-]*://((?!&&|\$\()[^\s;|`])*""", re.IGNORECASE
+_STARTS_OF_DOT_NET_KEYS = (
+    "allow ", "application ", "command timeout", "connect timeout", "connection ", "data ", "include ",
+    "initial ", "integrated ", "load ", "max ", "maximum ", "min ", "minimum ", "persist ", "search ", "ssl ",
+    "target ", "trust ", "user ",
+)  # fmt: skip
+_SETTING = re.compile(
+    r"""
+    ( (export\ )? [\w.-]+ (\ *=\ * | :\ +) )?
+    ( '(?P<single>[^']*)' | "(?P<double>[^"]*)" | (?P<bare>.*) )
+    """,
+    re.DOTALL | re.VERBOSE,
 )
+_WITHIN_URLS = re.compile(r"(?<=://)[^\s/@]*@|[;,|] ?[a-z][\w+:-]{0,40}(?=://)|;$", re.IGNORECASE)
+"""The parts of a list of URLs in which a sign does not start a command: logins and separators."""
+_ENDS_A_WORD = re.compile(r"[\s;|]|&&")
+_SUBSTITUTES_A_COMMAND = re.compile(r"`|\$\(")
+_ONLY_ASSIGNMENTS = re.compile(r"""(?:(?:export )?\w+=(?:'[^']*'|"[^"]*"|[^\s;&|'"])*+[\s;]*+)++""")
+_ASSIGNS_A_PASSWORD = re.compile(r"(?:password|passwd|pwd)=", re.IGNORECASE)
 
 
 def is_address(text: str) -> bool:
     """Return whether a text is the address of a server in any form, and so cannot work as a command."""
     text = text.strip()[:MAX_LENGTH]
+    return _is_address_alone(text) or _is_setting_with_address(masked(text))
+
+
+def _is_address_alone(text: str) -> bool:
     if _SCHEME.match(masked(text)) or as_url(text) != text:
         return True
     if intended_url(text):  # such as `web:8080`, which gets a warning with its URL
         return False
     text = masked(text)
-    return bool(
-        _LIKE_NO_PROGRAM.fullmatch(text) or _ONLY_ASSIGNS_A_URL.fullmatch(text) or _is_of_dot_net(text)
-    )
+    return bool(_LIKE_NO_PROGRAM.fullmatch(text) or _is_of_dot_net(text))
+
+
+def _is_setting_with_address(text: str) -> bool:
+    """Return whether a text is copied from a file of settings: an address with its name or its quotes."""
+    setting = _SETTING.fullmatch(text)
+    if setting is None or _SUBSTITUTES_A_COMMAND.search(re.sub(r"'[^']*'$", "", text)):
+        return False
+    if _ONLY_ASSIGNMENTS.fullmatch(text) and _ASSIGNS_A_PASSWORD.search(text):
+        return True
+    value = setting["bare"]
+    if value is None:
+        return _is_address_alone(setting["single"] or setting["double"] or "")
+    if _ENDS_A_WORD.search(_WITHIN_URLS.sub("", value)):
+        # A program may follow. Only these two forms have several words, and both rule that out.
+        return bool(_url_of_libpq(value) or _is_of_dot_net(value))
+    return _is_address_alone(value)
 
 
 def is_refused_as_command(text: str) -> bool:
@@ -82,7 +117,8 @@ def as_url(text: str) -> str:
 def unknown_address(text: str) -> Mistake:
     """Return the mistake of an address that no load can use."""
     given = "a URL with another scheme" if _SCHEME.match(text) else "an address that is no URL"
-    return Mistake(given=given, allowed=URL_FORMS, advice="for any other server, write a command as the load")
+    advice = "write the URL alone; for any other server, write a command as the load"
+    return Mistake(given=given, allowed=URL_FORMS, advice=advice)
 
 
 def _url_of_go(text: str) -> str:
@@ -102,8 +138,7 @@ def _url_of_libpq(text: str) -> str:
         if pair is None:
             return ""
         value = pair["plain"] or pair["quoted"]
-        is_password = pair["key"].lower().endswith("password")
-        if pair["plain"] and not is_password and _RUNS_A_PROGRAM.search(masked(value)):
+        if pair["plain"] and _is_shell_syntax(pair["key"], masked(value)):
             return ""
         settings[pair["key"].lower()] = re.sub(r"\\(.)", r"\1", value)
         position = pair.end()
@@ -114,6 +149,13 @@ def _url_of_libpq(text: str) -> str:
     return "postgresql://?" + "&".join(f"{key}={_escaped(settings[key])}" for key in keys)
 
 
+def _is_shell_syntax(key: str, value: str) -> bool:
+    """Return whether a value without libpq's own quotes is meant for a shell."""
+    if key.lower().endswith("password"):  # it may have any sign
+        return value.startswith("$(") and value.endswith(")")
+    return value.startswith('"') or bool(_RUNS_A_PROGRAM.search(value))
+
+
 def _is_of_dot_net(text: str) -> bool:
     """Return whether a text is like `Server=db;User Id=app`, as .NET and ODBC have it."""
     properties = {}
@@ -122,18 +164,25 @@ def _is_of_dot_net(text: str) -> bool:
         pair = _PROPERTY.match(text, position)
         if pair is None:
             return False
-        properties[pair["key"].lower()] = pair["value"].strip()
+        properties[pair["key"]] = pair["value"].strip()
         position = pair.end()
-    if ";" not in text or properties.keys().isdisjoint(_SERVER_PROPERTIES):
+    if ";" not in text or not any(key.lower() in _SERVER_PROPERTIES for key in properties):
         return False
-    if not properties.keys().isdisjoint(("user id", "data source", "initial catalog")):
+    if any(map(_is_only_of_dot_net, properties)):
         return True
-    return not any(_may_run_a_program(key, value) for key, value in properties.items())
+    return not any(_may_run_a_program(key.lower(), value) for key, value in properties.items())
+
+
+def _is_only_of_dot_net(key: str) -> bool:
+    """Return whether a key has several words, as `Max Pool Size`, and is no command like `make all jobs`."""
+    words = key.split()
+    has_capitals = all(word[0].isupper() for word in words)
+    return len(words) > 1 and (has_capitals or key.lower().startswith(_STARTS_OF_DOT_NET_KEYS))
 
 
 def _may_run_a_program(key: str, value: str) -> bool:
     """Return whether a shell may find a command in `KEY=VALUE`, as in `port=80 ./run.sh`."""
-    if " " in key and key not in ("ssl mode", "application name", "connect timeout", "command timeout"):
+    if " " in key:
         return True
     is_password = key in ("password", "pwd")
     if re.fullmatch(r"'[^']*'|\{[^{}]*\}", value) or (is_password and re.fullmatch(r'"[^"]*"', value)):
