@@ -1,6 +1,6 @@
 ---
 minor_changes:
-  - The URL of a load may use the inventory's variables anywhere, also as the whole URL and for HTTP. Plans, reports and errors hide each part that comes from a vault.
+  - The URL of a load may use the inventory's variables anywhere, also as the whole URL and for HTTP. Plans, reports and errors hide each part that comes from a vault. An undefined name within a password, or in an HTTP path or query, is still used as it is written, with a warning.
   - A load reads lists of URLs with semicolons, Celery's ``sentinel://``, JDBC's forms for several hosts, libpq's ``key=value`` and Go's ``user:password@tcp(host)/database``.
   - A URL parameter that means nothing to the load gets a warning instead of an error. One about TLS, the server or the login, or a misspelt one, is still an error.
   - The key ``sentinel_password`` gives a load the Sentinels' own password.

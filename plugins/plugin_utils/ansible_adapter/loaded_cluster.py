@@ -27,7 +27,7 @@ from ..cluster.view import cluster_view, loose_view
 from ..inputs.validation import InputError
 from ..plan.own_load import values_for_sender
 from ..system.client_values import URL_LOADS
-from ..system.filled_loads import UrlValues, fill_loads, url_variables
+from ..system.filled_loads import UrlValues, fill_loads, optional_url_variables, url_variables
 from ..system.system_model import System
 from .url_values import is_up, values_of_hosts, values_of_twin
 
@@ -83,7 +83,7 @@ class LoadedCluster:
         if not names:
             return None
         if self.twin:
-            return values_of_twin(names, self.twin, hostvars)
+            return values_of_twin(names, optional_url_variables(self.systems.values()), self.twin, hostvars)
         if self.attached:
             return self.attached.url_values
         return values_of_hosts(names, hostvars, self.in_vaults)

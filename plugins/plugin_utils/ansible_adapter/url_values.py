@@ -45,7 +45,9 @@ def _original_lab(twin: TwinLab, hostvars: Mapping[str, Any]) -> LabPaths:
     return LabPaths(Path(hostvars[twin.cluster.nodes[0].name]["testbed_state_dir"]), twin.original_id)
 
 
-def values_of_twin(names: Sequence[str], twin: TwinLab, hostvars: Mapping[str, Any]) -> UrlValues:
+def values_of_twin(
+    names: Sequence[str], optional: Collection[str], twin: TwinLab, hostvars: Mapping[str, Any]
+) -> UrlValues:
     """Return the values that a twin's playbooks get; raises InputError.
 
     Templates may be resolved only inside the seal. A twin that is not up has none, and so only plain values.
@@ -56,7 +58,7 @@ def values_of_twin(names: Sequence[str], twin: TwinLab, hostvars: Mapping[str, A
     if inputs and is_up(twin, hostvars):
         variables = {"testbed_state_dir": lab.state_dir, "testbed_id": twin.cluster.testbed_id}
         path = lab.secrets / "url_values.json"
-        values = look_up_values(names, path, twin, {**variables, "hostvars": hostvars})
+        values = look_up_values(names, path, twin, {**variables, "hostvars": hostvars}, optional)
         origin = OF_A_TWIN
     else:
         ansible = find_ansible(twin.folder, repository.ansible_playbook)

@@ -125,7 +125,9 @@ def _url_of_go(text: str) -> str:
     parts = _OF_GO.fullmatch(text)
     if parts is None or re.search(r"""[\s'"]""", masked(parts["rest"])):
         return ""
-    login = f"{_escaped(parts['user'])}:{_escaped(parts['password'] or '')}"
+    login = _escaped(parts["user"])
+    if parts["password"]:
+        login += f":{_escaped(parts['password'])}"
     rest = re.sub(r"(?<=[?&]tls=)true\b", "verify-full", parts["rest"])  # Go then verifies the name too
     return f"mysql://{login}@{parts['host']}{rest}"
 

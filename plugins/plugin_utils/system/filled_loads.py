@@ -16,8 +16,8 @@ from .hidden_parts import UrlSecrets, secrets_among
 from .own_load import OwnLoad
 from .promises import load_key
 from .system_model import System
-from .system_warnings import url_warnings
-from .url_variables import filled_url
+from .system_warnings import braces_as_text, url_warnings
+from .url_variables import FilledUrl, filled_url
 
 
 @dataclass(frozen=True)
@@ -36,6 +36,16 @@ def url_variables(systems: Iterable[System]) -> list[str]:
     return sorted({name for load in loads for name in load.variables})
 
 
+def optional_url_variables(systems: Collection[System]) -> set[str]:
+    """Return those of the `url_variables` that stay text if they have no value."""
+    optional = set(url_variables(systems))
+    for system in systems:
+        for load in system.named_loads.values():
+            if load.variables:
+                optional -= set(_url_with(load, UrlValues()).missing)
+    return optional
+
+
 def fill_loads(system: System, values: UrlValues) -> System:
     """Return a system whose URLs have the values of their variables; raises InputError."""
     if not url_variables([system]):
@@ -52,6 +62,8 @@ def fill_loads(system: System, values: UrlValues) -> System:
         if load.variables:
             problems += _unshipped_files(name, loads[name], system)
             warnings += url_warnings(name, loads[name])
+            if _url_with(load, values).has_name_as_text:
+                warnings.append(braces_as_text(name))
     filled = system.model_copy(update={"load": loads.get("")} if system.load else {"loads": loads})
     if problems := problems or list(filled.load_problems()):
         raise system.source.refused(problems)
@@ -59,19 +71,23 @@ def fill_loads(system: System, values: UrlValues) -> System:
     return filled
 
 
+def _url_with(load: OwnLoad, values: UrlValues) -> FilledUrl:
+    return filled_url(load.url or "", values.by_name, bool(load.password))
+
+
 def _fill(load: OwnLoad, values: UrlValues) -> OwnLoad:
     """Return a load with the values in its URL; raises Mistakes."""
     if not (load.url and load.variables):
         return load
-    if missing := [name for name in load.variables if name not in values.by_name]:
+    url, missing, _has_name_as_text = _url_with(load, values)
+    if missing:
         raise Mistakes(
             Mistake("url", given=f"no value of the variable {name}", allowed=values.origin)
             for name in missing
         )
-    own = {name: values.by_name[name] for name in load.variables}
-    url = filled_url(load.url, own)
+    own = {name: values.by_name[name] for name in load.variables if name in values.by_name}
     secrets = secrets_among(own, values.in_vaults)
-    advice = f"that is with the {'values' if len(own) > 1 else 'value'} of {listed(list(own))}"
+    advice = f"that is with the {'values' if len(own) > 1 else 'value'} of {listed(list(own))}" if own else ""
     keys = load.model_dump(by_alias=True, exclude_unset=True, warnings=False)
     try:
         filled = OwnLoad.model_validate(keys | {"url": url})

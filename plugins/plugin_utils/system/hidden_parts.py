@@ -47,7 +47,10 @@ class UrlSecrets:
             return not isinstance(part, int)
         blanked = url
         for secret in sorted(self.secrets, key=len, reverse=True):
-            blanked = _pattern(self._without_passwords(secret)).sub("\0", blanked)
+            # A secret that is a whole login ends just before the `@`, by which its password is found.
+            as_login = self._without_passwords(f"{secret}@").removesuffix("@")
+            for form in (self._without_passwords(secret), as_login):
+                blanked = _pattern(form).sub("\0", blanked)
         return blanked.count(text) < url.count(text)
 
     def hide(self, parts: Mapping[str, Any]) -> dict[str, Any]:

@@ -39,8 +39,16 @@ def parse_secret(given: Any) -> Secret:
 
 def variable_named(expression: str) -> str:
     """Return the variable that stands between `{{` and `}}`; raises a Mistake that repeats no text."""
-    name = expression.strip().replace('"', "'")
-    if not VARIABLE.fullmatch(name):
+    if not is_variable_name(expression):
         allowed = "the name of one variable, such as db_password or db_users[0].password"
         raise Mistake(given="an expression", allowed=allowed)
-    return name
+    return _plain_name(expression)
+
+
+def is_variable_name(expression: str) -> bool:
+    """Return whether the text between `{{` and `}}` is one variable, or a part of one."""
+    return bool(VARIABLE.fullmatch(_plain_name(expression)))
+
+
+def _plain_name(expression: str) -> str:
+    return expression.strip().replace('"', "'")

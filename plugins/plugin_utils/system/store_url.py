@@ -7,6 +7,7 @@ No error repeats the URL or the value of a parameter, as these may have a passwo
 
 from __future__ import annotations
 
+import contextlib
 import re
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
@@ -98,6 +99,20 @@ def scheme_of(text: str) -> Scheme | None:
     return SCHEMES[start["scheme"].lower().replace("-", "+")] if start else None
 
 
+def split_urls(text: str) -> list[str]:
+    """Return each URL of a list, or else the text alone."""
+    return _BEFORE_NEXT_URL.split(text)
+
+
+def login_length(url: str) -> int:
+    """Return the length of the login after a URL's `://`. If the URL is broken, it ends at the last `@`."""
+    rest = url.partition("://")[2]
+    if scheme := scheme_of(url):
+        with contextlib.suppress(Mistake):
+            return len(_choose_reading(rest, scheme).login)
+    return len(rest.rpartition("@")[0])
+
+
 def parse_store_url(text: str, has_password: bool = False) -> StoreUrl:
     """Return the parts of a URL, or of a list of URLs that differ only in their hosts; raises a Mistake.
 
@@ -105,7 +120,7 @@ def parse_store_url(text: str, has_password: bool = False) -> StoreUrl:
     """
     if len(text) > MAX_LENGTH or not text.strip().isprintable():
         raise Mistake(given="a long or broken URL", allowed=f"one line of at most {MAX_LENGTH} characters")
-    texts = _BEFORE_NEXT_URL.split(text.strip())
+    texts = split_urls(text.strip())
     if len(texts) > 1:
         texts[-1] = texts[-1].removesuffix(";")
     first, *others = [_parse_one(each.strip(), has_password) for each in texts]

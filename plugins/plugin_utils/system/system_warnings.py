@@ -26,6 +26,7 @@ from .role_files import never_reads
 from .shell_syntax import shell_warning
 from .system_model import System
 from .url_request import intended_url
+from .url_variables import has_expression_as_text
 
 TEMPLATE = re.compile(r"\{\{\s*[A-Za-z_].*?\}\}")
 # These keys are used only as variables of a host, which Ansible expands.
@@ -82,8 +83,15 @@ def url_warnings(name: str, load: OwnLoad) -> Iterator[Mistake]:
     """Yield a warning for each part of a load's URL that does not do what it seems to."""
     if load.request and not load.with_id and ID_PLACEHOLDER in f"{load.url} {load.body}":
         yield Mistake(load_key(name), f"{ID_PLACEHOLDER} is sent as it is written; add `with_id: true`")
+    if load.url and not load.variables and has_expression_as_text(load.url, bool(load.password)):
+        yield braces_as_text(name)
     if store := load.store:
         yield from (Mistake(f"{load_key(name)}.url", warning) for warning in store.warnings)
+
+
+def braces_as_text(name: str) -> Mistake:
+    """Return the warning that a load's URL keeps some braces. It omits their text, as of a password."""
+    return Mistake(f"{load_key(name)}.url", "{{ ... }} names no known variable; it is used as it is written")
 
 
 def _urls_as_commands(system: System) -> Iterator[Mistake]:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import fcntl
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -18,17 +18,30 @@ from .playbooks import running_twin
 
 
 def look_up_values(
-    names: Sequence[str], path: Path, twin: TwinLab, task_vars: Mapping[str, Any]
+    names: Sequence[str],
+    path: Path,
+    twin: TwinLab,
+    task_vars: Mapping[str, Any],
+    optional: Collection[str] = (),
 ) -> dict[str, str]:
-    """Return the values in a file, once it has those of some names that the site has; raises InputError."""
+    """Return the values in a file, once it has those of some names that the site has; raises InputError.
+
+    Each search runs a playbook, so an `optional` name is looked for only once. No error repeats such a name,
+    which may be a part of a password.
+    """
     with _locked(path):
-        values = _current_values(path, twin)
-        if missing := [name for name in names if name not in values]:
+        kept = _current_record(path, twin)
+        values: dict[str, str] = kept.get("values", {})
+        undefined = set(kept.get("undefined", ())).intersection(optional)
+        if missing := [name for name in names if name not in values and name not in undefined]:
             try:
                 values |= running_twin(twin, task_vars).look_up(missing)
             except LabError as error:
-                raise InputError([f"the variable {missing[0]} cannot be looked up: {error}"]) from None
-            write_json(path, {"checksum": twin.checksum, "values": values})
+                needed = [name for name in missing if name not in optional]
+                subject = f"the variable {needed[0]}" if needed else "the variables in a load's URL"
+                raise InputError([f"{subject} cannot be looked up: {error}"]) from None
+            undefined = set(optional).difference(values)
+            write_json(path, {"checksum": twin.checksum, "values": values, "undefined": sorted(undefined)})
         return values
 
 
@@ -36,13 +49,13 @@ def forget_outdated(path: Path, twin: TwinLab) -> None:
     """Remove a file with values from before a change of the repository."""
     if path.exists():
         with _locked(path):
-            if not _current_values(path, twin):
+            if not _current_record(path, twin):
                 path.unlink(missing_ok=True)
 
 
-def _current_values(path: Path, twin: TwinLab) -> dict[str, str]:
+def _current_record(path: Path, twin: TwinLab) -> dict[str, Any]:
     kept = read_json(path)
-    return dict(kept["values"]) if kept and kept["checksum"] == twin.checksum else {}
+    return dict(kept) if kept and kept["checksum"] == twin.checksum else {}
 
 
 @contextlib.contextmanager

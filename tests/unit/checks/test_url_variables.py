@@ -29,7 +29,12 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.attached.logins
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.importing import Importing, compiled
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.saved import load_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.client_values import (
+    client_names,
+    client_values,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin import site_values
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.inputs import Inputs
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.inventory import SiteInventory
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.plain_values import plain_values
@@ -140,6 +145,92 @@ def test_a_plan_hides_the_value_of_a_vault_wherever_it_stands_and_the_host_still
     assert planned.as_sent(monkeypatch) == wanted
     Path("plan.json").write_text(planned.text)
     assert load_plan(Path("plan.json"), planned.cluster)
+
+
+@pytest.mark.parametrize(
+    ("url", "value", "user", "password"),
+    [
+        ("postgresql://{{ it }}@db/shop", "app:zq:@/1", "app", "zq:@/1"),
+        ("postgresql://app{{ it }}@db/shop", ":zq", "app", "zq"),
+        ("{{ scheme }}://{{ it }}@{{ host }}/shop", "app:zq", "app", "zq"),
+        ("{{ it }}@tcp(db)/shop", "app:zq", "app", "zq"),
+        ("amqp://{{ it }}@a;amqp://{{ it }}@b", "app:zq", "app", "zq"),
+        ("postgresql://{{ it }}:zq@db/shop", "a:pp", "a:pp", "zq"),
+        ("redis://{{ it }}@{{ host }}/0", "zq:zq", "", "zq:zq"),
+    ],
+)
+def test_the_first_colon_of_a_login_in_a_variable_starts_the_password(url, value, user, password):
+    planned = Planned(url, {"it": value, "scheme": "mysql", "host": "db"})
+    store = planned.load["store"]
+    assert (store["user"], planned.values[store["password_variable"]]) == (user, password)
+    assert "zq" not in planned.text
+
+
+def test_a_plan_hides_the_user_of_a_login_from_a_vault():
+    planned = Planned("mysql://{{ it }}@db/shop", {"it": "zq1:zq2"}, ("zq1:zq2",))
+    assert planned.load["store"]["user"] == "(hidden)" and "zq" not in planned.text
+
+
+@pytest.mark.parametrize(
+    ("url", "password"),
+    [
+        ("postgresql://app:ab{{zq}}ef@db/shop", "ab{{zq}}ef"),
+        ("postgresql://app:a/b{{ zq }}e/f?g=h@{{ host }}/shop", "a/b{{ zq }}e/f?g=h"),
+        ("postgresql://app:ab:{{zq}}@db/shop", "ab:{{zq}}"),
+        ("postgresql://app:ab{{zq!}}@db/shop", "ab{{zq!}}"),
+        ("postgresql://app:{{ host }}-{{zq}}@db/shop", "db-{{zq}}"),
+        ("postgresql://db/shop?user=app&password=ab{{zq}}", "ab{{zq}}"),
+        ("redis://ab{{zq}}@db", "ab{{zq}}"),
+    ],
+)
+def test_an_undefined_name_within_a_password_is_text_and_its_warning_does_not_repeat_it(url, password):
+    planned = Planned(url, {"host": "db"})
+    name = planned.load["store"]["password_variable"]
+    observer = planned.hostvars["observer1"]
+    assert (client_values(client_names(observer), observer) | planned.values)[name] == password
+    (warning,) = planned.cluster.warnings["own"]
+    assert "as it is written" in warning and "zq" not in warning + planned.text
+
+
+@pytest.mark.parametrize(
+    ("url", "path"),
+    [
+        ("http://web/render?t={{name}}", "/render?t=%7B%7Bname%7D%7D"),
+        ("http://web?q={{a:b}}", "/?q=%7B%7Ba:b%7D%7D"),
+        ("{{ base }}/{{ name }}", "/%7B%7B%20name%20%7D%7D"),
+    ],
+)
+def test_an_undefined_name_in_the_path_of_a_request_is_text_and_gets_a_warning(url, path):
+    planned = Planned(url, {"base": "http://web"})
+    (warning,) = planned.cluster.warnings["own"]
+    assert planned.load["request"]["path"] == path and "as it is written" in warning
+
+
+@pytest.mark.parametrize(
+    "url",
+    [
+        "http://{{ missing }}/{{zq}}",
+        "http://web{{ missing }}",
+        "mysql://app:{{ missing }}@{{ host }}/shop",
+        "mysql://app:ab{{zq}}@db/{{ missing }}",
+        "mysql://app:pw@{{ missing }}/shop?charset=a@b",
+        "mysql://a{{ missing }}:pw@db/shop",
+    ],
+)
+def test_an_undefined_name_in_any_other_place_is_an_error(url):
+    with pytest.raises(InputError) as refused:
+        Planned(url, {"host": "db"})
+    assert [mistake.given for mistake in refused.value.mistakes] == ["no value of the variable missing"]
+
+
+def test_a_twin_looks_for_a_name_that_may_be_text_only_once(tmp_path, monkeypatch):
+    asked = []
+    playbooks = SimpleNamespace(look_up=lambda names: asked.append(names) or {})
+    monkeypatch.setattr(site_values, "running_twin", lambda *_arguments: playbooks)
+    twin = SimpleNamespace(checksum="same")
+    for _ in range(2):
+        site_values.look_up_values(["needed", "text"], tmp_path / "values.json", twin, {}, optional=["text"])
+    assert asked == [["needed", "text"], ["needed"]]
 
 
 def test_the_value_of_a_variable_that_is_named_like_a_secret_is_hidden_without_a_vault():
