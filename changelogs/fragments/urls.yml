@@ -10,5 +10,6 @@ bugfixes:
   - In a ``password`` parameter with ``#`` and then ``@``, the end of the password became the host. Such a URL is now refused.
   - Errors could show a part of a password with ``@`` and ``?``, of a URL under a wrong key, or of a line that is not valid YAML.
   - In ``redis://USER@HOST``, the word is the user if the load has the key or the parameter ``password``.
-  - A suffix such as ``+ssl`` or ``+cluster`` after a URL's scheme was taken for a driver's name and ignored. It is now refused.
+  - A suffix such as ``+ssl`` or ``+cluster`` after a URL's scheme was taken for a driver's name and ignored. It is now refused. ``+ssl`` and ``+tls`` only get a warning if the load uses TLS anyway.
+  - A list of HTTP URLs was requested as one URL with a long path. It is now refused.
   - "``testbed grid --check`` and ``testbed search --check`` refused a password variable before ``testbed up``. Without ``--check``, the error now says that the twin is not up."

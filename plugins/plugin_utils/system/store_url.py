@@ -53,7 +53,8 @@ _BEFORE_NEXT_URL = re.compile(r"(?:[;,|] ?| )(?=[a-z][\w+:-]{0,40}://)", re.IGNO
 _AFTER_LOGIN = re.compile(
     r"(?P<hosts>[^/?#@]*)(?:/(?P<path>[^?#@]*))?(?:\?(?P<query>[^#]*))?(?:#(?P<fragment>[^@]*))?"
 )
-_TRANSPORTS = ("cluster", "socket", "unix", "srv", "ssl", "tls")
+_TLS_SUFFIXES = ("ssl", "tls")
+_TRANSPORTS = ("cluster", "socket", "unix", "srv")
 """Words after a `+` that are no driver: they change where or how a client connects."""
 _BALANCING_MODES = ("loadbalance", "failover")
 _MODES_WITH_REPLICAS = ("replication", "load-balance-read")
@@ -149,10 +150,10 @@ def _parse_one(text: str, has_password: bool) -> StoreUrl:
     scheme = scheme_of(text)
     if not (start and scheme):
         raise _differing_urls()
-    transport = (start["driver"] or "").lower()
-    if transport in _TRANSPORTS:
-        allowed = f"{scheme.kind}://HOST,HOST with the servers' addresses; for TLS, rediss, amqps or sslmode"
-        raise Mistake(given=f"a URL with +{transport}", allowed=allowed)
+    suffix = (start["driver"] or "").lower()
+    if suffix in _TRANSPORTS:
+        allowed = f"{scheme.kind}://HOST,HOST with the servers' addresses"
+        raise Mistake(given=f"a URL with +{suffix}", allowed=allowed)
     reading = _choose_reading(text[start.end() :], scheme)
     check_login(reading.login, scheme.kind)
     settings = _of_login(reading.login, scheme, has_password or _has_parameter(reading, scheme, "password"))
@@ -165,7 +166,18 @@ def _parse_one(text: str, has_password: bool) -> StoreUrl:
         scheme, hosts, settings, [*login_warnings(reading.login), *host_warnings, *query.warnings]
     )
     _check(url, scheme)
-    return url
+    return _with_tls_suffix(url, suffix) if suffix in _TLS_SUFFIXES else url
+
+
+def _with_tls_suffix(url: StoreUrl, suffix: str) -> StoreUrl:
+    """Return a URL with a warning that its `+ssl` does nothing; raises a Mistake if it then has no TLS."""
+    # Of the drivers, only libpq tries TLS without being asked.
+    tries_tls = url.kind == "postgresql" and url.tls_mode in ("", "prefer")
+    if url.tls_mode not in ENCRYPTED and not tries_tls:
+        allowed = "rediss://, amqps:// or the parameter sslmode=require for TLS, or no suffix"
+        raise Mistake(given=f"a URL with +{suffix} that does not require TLS", allowed=allowed)
+    warning = f"+{suffix} has no effect on the load; only the scheme and the parameters choose TLS"
+    return replace(url, warnings=[*url.warnings, warning])
 
 
 def _choose_reading(rest: str, scheme: Scheme) -> _Reading:

@@ -57,9 +57,16 @@ def checked_url(given: str) -> str:
         raise Mistake(given="a URL with a user", allowed="one without, and Authorization under headers")
     if not (is_valid and URL_ALONE.fullmatch(given)):
         raise Mistake(given=quoted(given), allowed=allowed)
-    if re.search(r"(?i)[;,]https?://", given.partition("?")[0]):
+    if _is_list(given):
         raise Mistake(given="a list of URLs", allowed="one URL, or each URL with a name under `loads`")
     return given.strip()
+
+
+def _is_list(url: str) -> bool:
+    """Return whether a second URL follows the first. A path may have a list of its own, as for a proxy."""
+    before_query = url.partition("://")[2].partition("?")[0]
+    next_scheme = re.search(r"(?i)(?P<separator>[;,]?)https?://", before_query)
+    return bool(next_scheme and next_scheme["separator"])
 
 
 def _header_name(given: str) -> str:
