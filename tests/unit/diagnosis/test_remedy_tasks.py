@@ -66,6 +66,16 @@ def test_the_tasks_check_each_unit_that_they_name_before_they_change_anything():
     assert all("ansible.builtin.assert" in task for task in tasks[1:4:2])
 
 
+@pytest.mark.parametrize(
+    ("unit", "settings", "advises_to_start"),
+    [("app@1.service", [], True), ("app.service", [], False), ("app@1.service", ["Restart=always"], False)],
+)
+def test_only_the_fix_that_enables_an_instance_advises_to_start_it_first(unit, settings, advises_to_start):
+    check = tasks_of(Remedy(name="a", unit=unit, hosts=[], service_settings=settings))[1]
+    advice = check["ansible.builtin.assert"]["fail_msg"]
+    assert ("Start it first" in advice) == advises_to_start and "the name that it has here" in advice
+
+
 def test_a_drop_in_has_each_setting_in_its_section():
     content = tasks_of(REMEDIES[2])[-2]["ansible.builtin.copy"]["content"]
     assert (

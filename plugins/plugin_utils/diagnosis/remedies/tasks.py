@@ -57,7 +57,7 @@ def tasks_of(remedy: Remedy) -> list[Task]:
 
 def _checks(remedy: Remedy) -> list[Task]:
     """Return tasks that fail where the real host differs from the twin, as with another distribution."""
-    checks = _check_unit(remedy.unit)
+    checks = _check_unit(remedy.unit, is_to_be_enabled=not remedy.settings)
     if WITH_A_PAUSE in remedy.settings:
         unit = short_name(remedy.unit)
         advice = f"{unit} already waits longer here. Remove this task, and {WITH_A_PAUSE} from the drop-in."
@@ -70,15 +70,18 @@ def _checks(remedy: Remedy) -> list[Task]:
     return checks
 
 
-def _check_unit(name: str) -> list[Task]:
+def _check_unit(name: str, is_to_be_enabled: bool = False) -> list[Task]:
     """Return tasks that fail if a unit is unknown. systemd would silently ignore a setting for it."""
     unit = short_name(name)
     conditions = [_IS_LOADED]
     problem = "is unknown"
+    next_step = "Write the name that it has here into these tasks."
     if "@" in name:  # systemd loads any instance of a template, also postgresql@15-main beside version 16
         conditions.append(_IS_IN_USE)
         problem = "is neither running nor enabled"
-    advice = f"{unit} {problem} on this host. Write the name that it has here into these tasks."
+        if is_to_be_enabled:  # the name may well be right: such a unit stays down after a reboot
+            next_step = "Start it first, or write the name that it has here into these tasks."
+    advice = f"{unit} {problem} on this host. {next_step}"
     return [
         {**_task(f"Read the state of {unit}", "systemd", name=name), "register": VARIABLE},
         _assertion(f"Check that this host has {unit}", conditions, advice),
