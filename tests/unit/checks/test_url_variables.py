@@ -237,6 +237,12 @@ def test_the_value_of_a_variable_that_is_named_like_a_secret_is_hidden_without_a
     assert "zq123" not in Planned("http://web/?key={{ api_token }}", {"api_token": "zq123"}).text
 
 
+@pytest.mark.parametrize(("in_vaults", "is_shown"), [((), True), (("zq123",), False)])
+def test_a_token_that_another_variable_refers_to_is_hidden_only_by_a_vault(in_vaults, is_shown):
+    variables = {"shop_url": trust_as_template("http://web/cart?t={{ api_token }}"), "api_token": "zq123"}
+    assert ("zq123" in Planned("{{ shop_url }}", variables, in_vaults).text) == is_shown
+
+
 def test_a_host_hides_the_secrets_in_errors_but_leaves_open_values_and_ids_whole(monkeypatch):
     variables = {"user": "zq-user", "host": "main-db", "port": 5433}
     planned = Planned("mysql://{{ user }}@{{ host }}:{{ port }}/shop", variables, ("zq-user", "5433"))
