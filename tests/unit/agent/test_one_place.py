@@ -15,7 +15,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems 
 
 PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
 DEFAULTS = {"scenario/workload.py": "register"}
-DOCKERS_KEYS = {"molecule_lab/description.py": "registry"}
+KEYS_OF_OTHER_TOOLS = {"molecule_lab/description.py": "registry", "remedies/tasks.py": "register"}
 # Here the name is a protocol: of the sql client, or of a store as the load.
 OF_THE_CLIENT = ("system/clients.py", "project/server_address.py", "project/trial.py")
 OF_THE_LOAD = (
@@ -70,7 +70,9 @@ def test_a_name_is_used_in_its_own_place_only(names):
         if any(word in str(path) for word in EXCEPT):
             continue
         default = {
-            name for end, name in (DEFAULTS | DOCKERS_KEYS | PROTOCOLS).items() if str(path).endswith(end)
+            name
+            for end, name in (DEFAULTS | KEYS_OF_OTHER_TOOLS | PROTOCOLS).items()
+            if str(path).endswith(end)
         }
         if path.name == "store_url.py":
             default |= SCHEMES_OF_URLS
