@@ -14,8 +14,10 @@ from typing import Any, Optional
 
 from ..checks.no_client import stopped_unit
 from ..linux import service_units
+from ..linux.port_range import FIRST_RANDOM_PORT, widened_range
 from ..linux.sockets import TCP, UDP, UNIX, Socket, is_loopback, list_sockets
-from ..packets.flow_counters import FIRST_RANDOM_PORT, MAX_FLOWS, Count, Counts, counting
+from ..packets.flow_counters import MAX_FLOWS, Count, Counts, OwnEnds, counting
+from .named_ports import named_listeners
 from .site_survey import addresses
 from .socket_owners import Owner, Owners, wakeups
 
@@ -34,11 +36,15 @@ def look(units: Sequence[str], seconds: float, counts: bool, meanwhile: Callable
     before = list_sockets()
     owners.refresh()
     listeners = [one for one in before if one.listens and owners.of_socket(one) and not _is_a_client(one)]
+    port_range = widened_range()
+    first_random_port = port_range[0] if port_range else FIRST_RANDOM_PORT
+    units_of_listeners = {one: (owners.of_socket(one) or NO_OWNER).unit for one in listeners}
+    named = named_listeners(units_of_listeners, first_random_port) if port_range else set()
+    fixed = [one for one in listeners if one.port < first_random_port or one in named]
+    own_ends = OwnEnds(_ports(listeners, TCP), _ports(listeners, UDP), answering=_ports(fixed, UDP))
     woken_before = wakeups(owners.pids) if counts else {}
     with contextlib.ExitStack() as stack:
-        read = (
-            stack.enter_context(counting(_ports(listeners, TCP), _ports(listeners, UDP))) if counts else None
-        )
+        read = stack.enter_context(counting(own_ends)) if counts else None
         began_s = time.monotonic()
         requests = meanwhile(seconds)
         took_s = time.monotonic() - began_s
@@ -53,7 +59,7 @@ def look(units: Sequence[str], seconds: float, counts: bool, meanwhile: Callable
     listeners = [one for one in listeners if one.key in still_there]
     main_programs = {unit: owners.of_pid(state.main_pid) for unit, state in states.items()}
     lists: dict[str, Iterable[Entry]] = {
-        "listeners": [_listener(one, owners, main_programs) for one in listeners],
+        "listeners": [_listener(one, owners, main_programs, one in named) for one in listeners],
         "dialed": _dialed(lasting, listeners, owners),
         "accepted": _accepted(lasting, listeners),
         "received": [_received(count) for count in counted.received],
@@ -65,6 +71,7 @@ def look(units: Sequence[str], seconds: float, counts: bool, meanwhile: Callable
         "seconds": round(took_s, 3),
         "requests": requests,
         "addresses": addresses(),
+        "port_range": port_range,
         "running": [unit for unit in units if not stopped_unit([unit])],
         "abandoned": [unit for unit, state in states.items() if state.is_abandoned],
     }
@@ -88,7 +95,9 @@ def port_name(protocol: str, port: int) -> str:
     return str(port) if protocol == TCP else f"{port}/{protocol}"
 
 
-def _listener(socket: Socket, owners: Owners, main_programs: Mapping[str, Optional[Owner]]) -> Entry:
+def _listener(
+    socket: Socket, owners: Owners, main_programs: Mapping[str, Optional[Owner]], is_named: bool
+) -> Entry:
     owner = owners.of_socket(socket) or NO_OWNER
     main = main_programs.get(owner.unit)
     return {
@@ -96,6 +105,7 @@ def _listener(socket: Socket, owners: Owners, main_programs: Mapping[str, Option
         "port": socket.address if socket.protocol == UNIX else port_name(socket.protocol, socket.port),
         "address": "" if socket.protocol == UNIX or socket.address in ANY_ADDRESS else socket.address,
         "is_local": socket.protocol == UNIX or is_loopback(socket.address),
+        "is_named": is_named,
         "parent": main.program if main and main.program != owner.program else "",
     }
 

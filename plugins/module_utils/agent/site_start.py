@@ -9,6 +9,7 @@ from typing import Any
 
 from ..checks import system
 from ..linux.managed_units import managed_units
+from ..linux.port_range import widened_range
 from ..linux.service_units import systemctl
 from ..paths import CHECKSUM
 from .site_survey import Properties, addresses, listening_ports, show
@@ -44,6 +45,7 @@ def readiness(waiting: list[str], systems: Sequence[str], agent: str) -> dict[st
     return {
         "waiting": waiting,
         "ports": listening_ports(),
+        "port_range": widened_range(),
         "addresses": addresses(),
         "unhealthy": [
             str(answer["error"] or f"{name} reports that it is not healthy")

@@ -10,7 +10,6 @@ from __future__ import annotations
 import contextlib
 import json
 import os
-import re
 import subprocess
 import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -20,6 +19,7 @@ from typing import Any
 from ..linux.processes import of_units
 from ..linux.service_units import systemctl
 from ..paths import ENROLMENT, UNITS_OF_IMAGE
+from .named_ports import places_of_settings
 
 UNIT_TYPES = "service,socket,timer,path"
 PROPERTIES = (
@@ -27,7 +27,6 @@ PROPERTIES = (
     "InactiveExitTimestampMonotonic,ConditionResult,ConditionTimestampMonotonic"
 )
 LISTENING = "0A"
-FIRST_EPHEMERAL_PORT = 32768
 
 Properties = Mapping[str, str]
 
@@ -95,14 +94,12 @@ def _init_is_newer(than_s: float) -> bool:
 
 
 def _places(unit: Properties) -> Iterator[Path]:
-    """Yield a unit's own files, and where Debian keeps the configuration of a service of its name."""
+    """Yield a unit's own files, and the places of its settings."""
     yield from map(Path, [*unit.get("FragmentPath", "").split(), *unit.get("DropInPaths", "").split()])
     with contextlib.suppress(OSError):
         for wants in Path("/etc/systemd/system").glob("*.wants"):
             yield wants / unit["Id"]
-    if word := re.match(r"[A-Za-z0-9]+", unit["Id"]):
-        for folder in ("/etc", "/etc/default"):
-            yield from Path(folder).glob(f"{word[0]}*")
+    yield from places_of_settings(unit["Id"])
 
 
 def _has_newer_file(places: Iterable[Path], than_s: float) -> bool:
@@ -116,7 +113,7 @@ def _has_newer_file(places: Iterable[Path], than_s: float) -> bool:
 
 
 def listening_ports() -> list[int]:
-    """Return the TCP ports that something listens on, except for those that the kernel may have chosen."""
+    """Return the TCP ports that something listens on."""
     ports = set()
     for table in ("tcp", "tcp6"):
         with contextlib.suppress(FileNotFoundError):
@@ -124,7 +121,7 @@ def listening_ports() -> list[int]:
                 _number, local, _remote, state = line.split()[:4]
                 if state == LISTENING:
                     ports.add(int(local.rpartition(":")[2], 16))
-    return sorted(port for port in ports if port < FIRST_EPHEMERAL_PORT)
+    return sorted(ports)
 
 
 def addresses() -> list[str]:

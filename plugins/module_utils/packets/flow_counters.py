@@ -14,13 +14,13 @@ import socket
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from ..linux.port_range import FIRST_RANDOM_PORT
 from . import nfqueue, nft
 from .table_name import TABLE_PREFIX
 
 FAMILY = "inet"
 MAX_FLOWS = 1000
 """The most counters of one set; further flows are not counted."""
-FIRST_RANDOM_PORT = 32768
 _PROTOCOLS = {socket.IPPROTO_TCP: "tcp", socket.IPPROTO_UDP: "udp"}
 _ADDRESS_TYPES = {"ip": "ipv4_addr", "ip6": "ipv6_addr"}
 _OPENS_OR_SENDS = "tcp flags & (syn | psh) != 0"
@@ -44,11 +44,19 @@ class Counts(NamedTuple):
     sent: list[Count]
 
 
+class OwnEnds(NamedTuple):
+    """Where a host listens. Its `answering` UDP ports are those that no client of its own has drawn."""
+
+    tcp_ports: Collection[int]
+    udp_ports: Collection[int]
+    answering: Collection[int]
+
+
 @contextlib.contextmanager
-def counting(tcp_ports: Collection[int], udp_ports: Collection[int]) -> Iterator[Callable[[], Counts]]:
+def counting(own: OwnEnds) -> Iterator[Callable[[], Counts]]:
     """Yield a function that returns the counts so far; raises RuntimeError or OSError."""
     table = f"{TABLE_PREFIX}map_{os.getpid()}"
-    nft.load(ruleset(table, tcp_ports, udp_ports))
+    nft.load(ruleset(table, own))
     try:
         yield lambda: _read(table)
     finally:
@@ -64,12 +72,18 @@ def _read(table: str) -> Counts:
     return counts_in(json.loads(done.stdout)["nftables"])
 
 
-def ruleset(table: str, tcp_ports: Collection[int], udp_ports: Collection[int]) -> str:
-    """Return the script of the table, for a host that listens on some ports. Pure."""
-    own_tcp = _as_set(tcp_ports)
+def ruleset(table: str, own: OwnEnds) -> str:
+    """Return the script of the table. Pure."""
+    own_tcp = _as_set(own.tcp_ports)
+    answering = _as_set(own.answering)
     matches = {
-        "input": [f"tcp dport {own_tcp} {_OPENS_OR_SENDS}", f"udp dport {_as_set(udp_ports)}"],
-        "output": [f"tcp sport != {own_tcp} {_OPENS_OR_SENDS}", f"udp dport < {FIRST_RANDOM_PORT}"],
+        "input": [f"tcp dport {own_tcp} {_OPENS_OR_SENDS}", f"udp dport {_as_set(own.udp_ports)}"],
+        "output": [
+            f"tcp sport != {own_tcp} {_OPENS_OR_SENDS}",
+            # Answers would fill the set, with a counter for each random port of a client.
+            f"udp sport != {answering} udp dport < {FIRST_RANDOM_PORT}",
+            f"udp sport {answering} udp dport {answering}",  # peers call each other from the same ports
+        ],
     }
     lines = []
     for hook, hook_matches in matches.items():

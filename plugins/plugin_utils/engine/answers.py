@@ -22,11 +22,11 @@ RETURNED = {
     "sync_if_stopped": ("synced",),
     "survey": ("units", "real_names", "disabled_names", "ports", "addresses"),
     "describe": ("units", "run_folders", "mentions"),
-    "start_site": ("waiting", "unhealthy", "ports", "addresses"),
+    "start_site": ("waiting", "unhealthy", "ports", "port_range", "addresses"),
     "try_load": ("error",),
     "look": (
         "seconds", "requests", "addresses", "running", "abandoned", "listeners", "dialed", "accepted",
-        "received", "sent", "local_calls",
+        "received", "sent", "local_calls", "port_range",
     ),
     "probe_ports": ("probes",),
     "served_names": ("names",),

@@ -19,6 +19,8 @@ NAME = "map.json"
 MAX_ENTRIES = 5000
 Text = Annotated[str, AfterValidator(lambda text: printable(text, 300))]
 Figure = Annotated[float, Field(ge=0, le=1e12, allow_inf_nan=False)]
+PortRange = tuple[int, int]
+"""The first and the last port that a kernel draws from."""
 Watch = Literal["", "map", "takeover"]
 """What the controller watches during an episode: the flows under its load, or who takes over in its fault."""
 
@@ -40,6 +42,10 @@ class Listener(BaseModel):
     port: Text
     is_local: bool = False
     """Whether only its own host can reach it."""
+    has_address: bool = False
+    """Whether it listens on one address, and not on all."""
+    is_named: bool = False
+    """Whether it lies in its host's widened range of random ports, but a setting names it."""
     parent: Text = ""
     """The unit's main program, if that is another one."""
 
@@ -73,6 +79,8 @@ class SiteMap(BaseModel):
     """By host, the listed units that are down, and that systemd will not start."""
     holders: dict[Text, list[Text]] = {}
     """By floating address, the hosts that have it."""
+    port_ranges: dict[Text, PortRange] = {}
+    """By host, its range of random ports, if that begins lower than by default."""
     has_load: bool = False
     """Whether enough requests have succeeded to show their way."""
     problems: dict[Text, Text] = {}

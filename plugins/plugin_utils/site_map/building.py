@@ -119,6 +119,8 @@ def join_looks(looks: Mapping[str, Look], addresses: Addresses, problems: Mappin
             end=_end(host, one),
             port=one.port,
             is_local=one.is_local,
+            has_address=bool(one.address),
+            is_named=one.is_named,
             parent=one.parent,
         )
         for host, look in looks.items()
@@ -133,6 +135,7 @@ def join_looks(looks: Mapping[str, Look], addresses: Addresses, problems: Mappin
             address: [host for host, look in looks.items() if address in look.addresses]
             for address in addresses.floating
         },
+        port_ranges={host: look.port_range for host, look in looks.items() if look.port_range},
         problems=dict(problems),
     )
 

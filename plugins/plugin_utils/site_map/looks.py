@@ -9,7 +9,7 @@ from typing import Annotated, TypeVar
 from pydantic import BaseModel, Field
 
 from ...module_utils.packets.flow_counters import MAX_FLOWS
-from ..records.site_map import Figure, Text
+from ..records.site_map import Figure, PortRange, Text
 
 Item = TypeVar("Item")
 Bounded = Annotated[list[Item], Field(max_length=MAX_FLOWS)]
@@ -23,6 +23,7 @@ class Listening(BaseModel):
     port: Text
     address: Text = ""
     is_local: bool = False
+    is_named: bool = False
     parent: Text = ""
 
 
@@ -52,6 +53,7 @@ class Look(BaseModel):
     requests: Figure = 0.0
     """How many requests of the load this host has sent with success."""
     addresses: Bounded[Text] = []
+    port_range: PortRange | None = None
     running: Bounded[Text] = []
     abandoned: Bounded[Text] = []
     listeners: Bounded[Listening] = []

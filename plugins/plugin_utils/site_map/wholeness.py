@@ -7,19 +7,16 @@ Roles move, so it does not matter which hosts these are, or who has dialed.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from enum import Enum, auto
 from typing import NamedTuple
 
-from ...module_utils.packets.flow_counters import FIRST_RANDOM_PORT
 from ...module_utils.services import PeerGroup, short_name
 from ...module_utils.words import listed
-from ..records.site_map import SiteMap
+from ..records.site_map import Listener, SiteMap
 from .building import is_unix
+from .random_ports import excused_ports, fixed_ports, is_always_random, lost_senders
 from .roles import is_in, peer_links
-
-RANDOM_UDP_PORTS = range(600, 1024)
-"""The C library draws the reserved ports of RPC clients from these."""
 
 
 class Part(Enum):
@@ -62,27 +59,24 @@ class Difference(NamedTuple):
         return accepted.get(self.name) or accepted.get(self.group.name, "")
 
 
-def _is_random(port: str) -> bool:
-    number, _slash, protocol = port.partition("/")
-    if not number.isdecimal():
-        return True
-    return int(number) >= FIRST_RANDOM_PORT or (protocol == "udp" and int(number) in RANDOM_UDP_PORTS)
+def _listeners(site_map: SiteMap, group: PeerGroup) -> list[Listener]:
+    return [listener for listener in site_map.listeners if is_in(listener.end, group)]
 
 
-def _parts(site_map: SiteMap, group: PeerGroup) -> dict[tuple[Part, str], set[str]]:
-    """Return the hosts that have each part, the more basic parts first."""
+def _parts(site_map: SiteMap, group: PeerGroup, fixed: Collection[str]) -> dict[tuple[Part, str], set[str]]:
+    """Return the hosts that have each part, the more basic parts first. Only `fixed` ports name a link."""
     parts: dict[tuple[Part, str], set[str]] = {}
     if group.is_managed:
         parts[Part.PROCESS, ""] = {
             node for node in group.nodes if group.unit in site_map.running.get(node, ())
         }
-    for listener in site_map.listeners:
-        if is_in(listener.end, group) and not _is_random(listener.port):
+    for listener in _listeners(site_map, group):
+        if not is_always_random(listener.port):
             parts.setdefault((Part.PORT, listener.port), set()).add(listener.end.host)
             if not listener.is_local:
                 parts.setdefault((Part.PORT_FOR_OTHERS, listener.port), set()).add(listener.end.host)
     for flow in peer_links(site_map, group):
-        port = "" if _is_random(flow.port) else flow.port
+        port = flow.port if flow.port in fixed else ""
         parts.setdefault((Part.LINK, port), set()).update((flow.caller.host, flow.callee.host))
     return parts
 
@@ -94,15 +88,33 @@ def differences(baseline: SiteMap, now: SiteMap, groups: Sequence[PeerGroup]) ->
 
 
 def _of(baseline: SiteMap, now: SiteMap, group: PeerGroup) -> Iterator[Difference]:
-    present = _parts(now, group)
+    # A baseline of an earlier release has no ranges, and a boot may reset one.
+    ranges = baseline.port_ranges | now.port_ranges
+    earlier = _listeners(baseline, group)
+    later = _listeners(now, group)
+    links = [*peer_links(baseline, group), *peer_links(now, group)]
+    called = [Listener(end=flow.callee, port=flow.port) for flow in links]
+    fixed = fixed_ports([*earlier, *later, *called], ranges)
+    excused = excused_ports(earlier, later, ranges)
+    present = _parts(now, group, fixed)
     lacking_ports = set()
-    for (part, port), before in _parts(baseline, group).items():
+    for (part, port), before in _parts(baseline, group, fixed).items():
+        if port in excused:
+            continue
         having = present.get((part, port), set())
         if len(having) < len(before) and port not in lacking_ports:
             yield Difference(group, part, port, [node for node in group.nodes if node in before - having])
             if part == Part.PROCESS:
                 return
             lacking_ports.add(port)
+
+
+def unchecked_ports(baseline: SiteMap, now: SiteMap, groups: Sequence[PeerGroup]) -> Iterator[Difference]:
+    """Yield the UDP ports that are gone without a replacement, but that a client may have drawn."""
+    ranges = baseline.port_ranges | now.port_ranges
+    for group in groups:
+        for host, port in lost_senders(_listeners(baseline, group), _listeners(now, group), ranges):
+            yield Difference(group, Part.PORT, port, [host])
 
 
 def has_links(site_map: SiteMap, groups: Sequence[PeerGroup]) -> bool:

@@ -12,9 +12,12 @@ from pydantic import BaseModel, ValidationError
 
 from ...module_utils.containers.twin_state import DEPLOYED
 from ...module_utils.linux.files import write_json
+from ...module_utils.linux.port_range import FIRST_RANDOM_PORT
+from ...module_utils.paths import EXPORTER_PORT
 from ...module_utils.services import PeerGroup
 from ..inputs.printable import printable
-from ..records.site_map import SiteMap
+from ..records.site_map import End, Listener, PortRange, SiteMap
+from ..site_map.random_ports import excused_ports
 from ..site_map.wholeness import owned_ports
 from .running import Survey, Unit
 
@@ -32,7 +35,7 @@ class DeployedHost(BaseModel):
         return cls(
             started=[unit.name for unit in survey.units if _must_be_started(unit)],
             stopped=[unit.name for unit in survey.units if _must_be_stopped(unit)],
-            ports=survey.ports,
+            ports=[port for port in survey.ports if port < FIRST_RANDOM_PORT and port != EXPORTER_PORT],
         )
 
 
@@ -94,6 +97,7 @@ class Readiness(BaseModel):
     waiting: list[str] = []
     unhealthy: list[str] = []
     ports: list[int] = []
+    port_range: PortRange | None = None
     addresses: list[str] = []
 
 
@@ -115,9 +119,23 @@ def lacks(
         for reason in report.unhealthy:
             yield Lack(f"{host} is not healthy: {printable(reason, 200)}", host)
         on_the_map = owned_ports(state.site_map or SiteMap(), groups, host)
-        for port in state.hosts.get(host, DeployedHost()).ports:
-            if port not in report.ports and str(port) not in on_the_map:
+        for port in _missing_ports(state, host, report):
+            if str(port) not in on_the_map:
                 yield Lack(f"nothing listens on port {port} of {host}", host)
     for address in state.floating_addresses:
         if not any(address in report.addresses for report in reports.values()):
             yield Lack(f"no host has the floating address {address}")
+
+
+def _missing_ports(state: DeployedState, host: str, report: Readiness) -> list[int]:
+    """Return the TCP ports that a host lacks, except for random ones that have only changed their number."""
+    deployed = state.hosts.get(host, DeployedHost()).ports
+    site_map = state.site_map or SiteMap()
+    ranges = site_map.port_ranges | ({host: report.port_range} if report.port_range else {})
+    end = End(host=host)
+    before = [Listener(end=end, port=str(port)) for port in deployed]
+    # The map adds which ports a setting names, and the high ones, which may be drawn lower this time.
+    before += [listener for listener in site_map.listeners if listener.end.host == host]
+    now = [Listener(end=end, port=str(port)) for port in report.ports if port != EXPORTER_PORT]
+    excused = excused_ports(before, now, ranges)
+    return [port for port in deployed if port not in report.ports and str(port) not in excused]

@@ -11,8 +11,8 @@ from typing import Annotated, Any, Literal, NamedTuple
 
 from pydantic import BaseModel, Field
 
-from ...module_utils.agent.site_survey import FIRST_EPHEMERAL_PORT
 from ..records.site_map import SiteMap
+from ..site_map.random_ports import fixed_ports, is_always_random
 from ..site_map.reach import busy_ends
 from ..system.store_hosts import MAX_HOSTS
 
@@ -31,6 +31,7 @@ class Entrance(NamedTuple):
     addresses: tuple[str, ...]
     port: int
     is_floating: bool
+    may_be_random: bool = False
 
 
 class Page(BaseModel):
@@ -68,7 +69,8 @@ class Candidate:
     def url(self, login: str = "") -> str:
         """Return its URL. A client of a store gets all hosts, and fails over among them."""
         probe = self.probe
-        addresses, port, _is_floating = self.entrance
+        addresses = self.entrance.addresses
+        port = self.entrance.port
         has_secure_scheme = probe.tls and probe.protocol in ("http", "redis", "amqp")
         scheme = f"{probe.protocol}s" if has_secure_scheme else probe.protocol
         if self.is_http:
@@ -87,6 +89,7 @@ class Rank(NamedTuple):
     tiers: int
     survives_one_host: bool
     units: int
+    has_fixed_port: bool
     writes: bool
     has_name: bool
     has_usual_port: bool
@@ -101,7 +104,7 @@ def entrances(
     ports: dict[str, set[int]] = {}
     for listener in site_map.listeners:
         is_tcp = listener.port.isascii() and listener.port.isdigit()
-        if is_tcp and int(listener.port) < FIRST_EPHEMERAL_PORT and not listener.is_local:
+        if is_tcp and not is_always_random(listener.port) and not listener.is_local:
             ports.setdefault(listener.end.host, set()).add(int(listener.port))
     found = []
     for address, holders in site_map.holders.items():
@@ -111,6 +114,9 @@ def entrances(
         for port in sorted({port for host in hosts for port in ports.get(host, ())}):
             listening = tuple(addresses[host] for host in hosts if port in ports.get(host, ()))
             found.append(Entrance(listening, port, False))
+    fixed = fixed_ports(site_map.listeners, site_map.port_ranges)
+    found = [entrance._replace(may_be_random=str(entrance.port) not in fixed) for entrance in found]
+    found.sort(key=lambda entrance: entrance.may_be_random)
     return list(dict.fromkeys(found))[:MAX_ENTRANCES]
 
 
@@ -142,6 +148,7 @@ def rank_of(candidate: Candidate, loaded: SiteMap | None, tier_of: Mapping[str, 
         tiers=max(len({tier_of[end.host] for end in ends}), 1),
         survives_one_host=entrance.is_floating or client_fails_over,
         units=len({(tier_of[end.host], end.unit) for end in ends if end.unit}),
+        has_fixed_port=not entrance.may_be_random,
         writes=not candidate.is_http,
         has_name=bool(candidate.name),
         has_usual_port=entrance.port in USUAL_PORTS.values(),

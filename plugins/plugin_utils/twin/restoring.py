@@ -18,7 +18,6 @@ from ...module_utils.containers.deployed_disks import DeployedDisks
 from ...module_utils.containers.twin_state import DEPLOYED
 from ...module_utils.lab.cgroup import Limits
 from ...module_utils.lab.command import LabError, wait_until
-from ...module_utils.paths import EXPORTER_PORT
 from ...module_utils.services import PeerGroup
 from ..engine.answers import Answer, problem_of
 from ..engine.hosts import Host, Hosts
@@ -91,8 +90,6 @@ class Restorer:
         )
         surveys = self._survey()
         hosts = {name: DeployedHost.of(survey) for name, survey in surveys.items()}
-        for host in hosts.values():
-            host.ports = [port for port in host.ports if port != EXPORTER_PORT]
         state = DeployedState(checksum=self.checksum, hosts=hosts, floating_addresses=self._held(surveys))
         state.deployed_at = datetime.now(UTC).strftime("%Y-%m-%d %H:%M UTC")
         state.collections = collections

@@ -51,6 +51,16 @@ def test_a_site_with_exchanged_roles_is_whole_and_one_without_its_link_or_port_i
     ]
 
 
+def test_a_lost_udp_port_that_may_be_random_is_a_note_and_any_other_is_a_failure():
+    plan = plan_with()
+    ranges = {"port_ranges": {"cache1": (10000, 65535)}}
+    for port, verdict in (("22759/udp", "pass"), ("8125/udp", "fail")):
+        before = map_of(plan, listeners=[listener("cache1/redis", port)], **ranges)
+        after = map_of(plan, listeners=[], **ranges)
+        ((judged, _nodes),) = verdicts(whole_again, plan, baseline=before, before=before, after=after)
+        assert judged == verdict
+
+
 def test_a_site_that_was_not_seen_afterwards_does_not_pass():
     plan = plan_with()
     assert verdicts(whole_again, plan) == [("unknown", [])]

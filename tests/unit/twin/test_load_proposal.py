@@ -117,3 +117,14 @@ def test_names_come_from_lines_that_name_a_server_and_not_from_comments():
     include /etc/nginx/mime.types;
     """
     assert list(names_in(settings)) == ["shop.example.com", "www.shop.example.com", "api.example.com"]
+
+
+def test_a_port_that_may_be_random_is_still_asked_but_a_fixed_one_wins():
+    end = End(host="lb1")
+    listeners = [Listener(end=end, port="2000"), Listener(end=end, port="8080", is_named=True)]
+    site_map = SiteMap(listeners=listeners, port_ranges={"lb1": (1024, 65535)})
+    fixed, doubtful = entrances(site_map, {"lb": ["lb1"]}, {"lb1": "10.0.0.1"})
+    assert (fixed.port, doubtful.port) == (8080, 2000)
+    assert rank_of(Candidate(fixed, web()), None, TIER_OF) > rank_of(
+        Candidate(doubtful, web()), None, TIER_OF
+    )

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from ....module_utils.words import duration
 from ...records.judgement import NOT_WHOLE, Doubt, Judgement, Symptom, note, undecided
 from ...records.site_map import RunMaps, SiteMap
-from ...site_map.wholeness import differences, stopped_units
+from ...site_map.wholeness import differences, stopped_units, unchecked_ports
 from ..evidence import RunEvidence
 from ..whole_site import demands_wholeness, new_differences
 
@@ -40,6 +40,8 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
 
 def _of_differences(evidence: RunEvidence, maps: RunMaps, after: SiteMap) -> Iterator[Judgement]:
     plan = evidence.plan
+    for unchecked in unchecked_ports(maps.before, after, plan.site.peer_groups):
+        yield note(f"{unchecked.words}. The kernel may have chosen that port at random.", Doubt.NOT_CHECKED)
     for difference in new_differences(plan, maps, after):
         if reason := difference.accepted_by(plan.site.accepted):
             yield note(f"{difference.words}. That is accepted: {reason}", Doubt.NOT_CHECKED)
