@@ -16,6 +16,7 @@ from ..checks.no_client import stopped_unit
 from ..linux import service_units
 from ..linux.port_range import FIRST_RANDOM_PORT, widened_range
 from ..linux.sockets import TCP, UDP, UNIX, Socket, is_loopback, list_sockets
+from ..packets.addresses import announced_addresses
 from ..packets.flow_counters import MAX_FLOWS, Count, Counts, OwnEnds, counting
 from .named_ports import named_listeners
 from .site_survey import addresses
@@ -41,14 +42,16 @@ def look(units: Sequence[str], seconds: float, counts: bool, meanwhile: Callable
     units_of_listeners = {one: (owners.of_socket(one) or NO_OWNER).unit for one in listeners}
     named = named_listeners(units_of_listeners, first_random_port) if port_range else set()
     fixed = [one for one in listeners if one.port < first_random_port or one in named]
-    own_ends = OwnEnds(_ports(listeners, TCP), _ports(listeners, UDP), answering=_ports(fixed, UDP))
+    own_ends = OwnEnds(
+        _ports(listeners, TCP), _ports(listeners, UDP), _ports(fixed, UDP), addresses() if counts else []
+    )
     woken_before = wakeups(owners.pids) if counts else {}
     with contextlib.ExitStack() as stack:
         read = stack.enter_context(counting(own_ends)) if counts else None
         began_s = time.monotonic()
         requests = meanwhile(seconds)
         took_s = time.monotonic() - began_s
-        counted = read() if read else Counts([], [])
+        counted = read() if read else Counts([], [], [])
     after = list_sockets() if seconds else before
     owners.refresh()
     woken_after = wakeups(owners.pids) if counts else {}
@@ -63,6 +66,7 @@ def look(units: Sequence[str], seconds: float, counts: bool, meanwhile: Callable
         "dialed": _dialed(lasting, listeners, owners),
         "accepted": _accepted(lasting, listeners),
         "received": [_received(count) for count in counted.received],
+        "forwarded": [_received(count) for count in counted.forwarded],
         "sent": _sent(counted.sent, [*before, *after], owners),
         "local_calls": _local_calls(after, listeners, owners, woken),
     }
@@ -71,6 +75,7 @@ def look(units: Sequence[str], seconds: float, counts: bool, meanwhile: Callable
         "seconds": round(took_s, 3),
         "requests": requests,
         "addresses": addresses(),
+        "announced": [str(address.ip) for address in announced_addresses()],
         "port_range": port_range,
         "running": [unit for unit in units if not stopped_unit([unit])],
         "abandoned": [unit for unit, state in states.items() if state.is_abandoned],

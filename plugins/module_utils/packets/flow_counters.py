@@ -1,8 +1,9 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Count in the kernel who calls this host's ports, and whom its users call. No payload is read.
+"""Count in the kernel who calls this host's ports, whom its users call, and which calls it forwards.
 
-The table only counts, after the host's own firewall. If its process is killed, `heal` removes it.
+The table only counts, after the host's own firewall, and reads no payload.
+If its process is killed, `heal` removes it.
 """
 
 from __future__ import annotations
@@ -24,13 +25,14 @@ MAX_FLOWS = 1000
 _PROTOCOLS = {socket.IPPROTO_TCP: "tcp", socket.IPPROTO_UDP: "udp"}
 _ADDRESS_TYPES = {"ip": "ipv4_addr", "ip6": "ipv6_addr"}
 _OPENS_OR_SENDS = "tcp flags & (syn | psh) != 0"
+_OPENS = "tcp flags & (syn | ack) == syn"
 
 
 class Count(NamedTuple):
     """The packets to one port that open a connection or carry data."""
 
     caller: str
-    """An address if the packets were received, and the id of a user if they were sent."""
+    """The id of a user if the packets were sent, and else an address."""
     address: str
     protocol: str
     port: int
@@ -38,10 +40,11 @@ class Count(NamedTuple):
 
 
 class Counts(NamedTuple):
-    """What a host has received on the ports where it listens, and what it has sent to other ports."""
+    """What a host has received on the ports where it listens, sent to other ports, and passed on."""
 
     received: list[Count]
     sent: list[Count]
+    forwarded: list[Count]
 
 
 class OwnEnds(NamedTuple):
@@ -50,6 +53,7 @@ class OwnEnds(NamedTuple):
     tcp_ports: Collection[int]
     udp_ports: Collection[int]
     answering: Collection[int]
+    addresses: Collection[str]
 
 
 @contextlib.contextmanager
@@ -76,6 +80,8 @@ def ruleset(table: str, own: OwnEnds) -> str:
     """Return the script of the table. Pure."""
     own_tcp = _as_set(own.tcp_ports)
     answering = _as_set(own.answering)
+    # A balancer in the kernel may bypass the forward hook, but every packet that leaves passes postrouting.
+    of_others = f'oifname != "lo" ip saddr != {_as_set(own.addresses)}'
     matches = {
         "input": [f"tcp dport {own_tcp} {_OPENS_OR_SENDS}", f"udp dport {_as_set(own.udp_ports)}"],
         "output": [
@@ -84,13 +90,21 @@ def ruleset(table: str, own: OwnEnds) -> str:
             f"udp sport != {answering} udp dport < {FIRST_RANDOM_PORT}",
             f"udp sport {answering} udp dport {answering}",  # peers call each other from the same ports
         ],
+        # Most packets to high ports are answers, which would fill the set.
+        "postrouting": [
+            f"{of_others} tcp dport < {FIRST_RANDOM_PORT} {_OPENS_OR_SENDS}",
+            f"{of_others} tcp dport >= {FIRST_RANDOM_PORT} {_OPENS}",
+            f"{of_others} udp dport < {FIRST_RANDOM_PORT}",
+        ],
     }
     lines = []
     for hook, hook_matches in matches.items():
         rules = []
         for version, address_type in _ADDRESS_TYPES.items():
-            caller_type = address_type if hook == "input" else "uid"
-            caller = f"{version} saddr" if hook == "input" else "meta skuid"
+            caller_type = "uid" if hook == "output" else address_type
+            caller = "meta skuid" if hook == "output" else f"{version} saddr"
+            if (hook, version) == ("postrouting", "ip6"):
+                continue  # only the host's IPv4 addresses are known
             lines.append(
                 f"set {hook}_{version} {{ type {caller_type} . {address_type} . inet_proto . inet_service; "
                 f"flags dynamic; size {MAX_FLOWS}; }}"
@@ -101,16 +115,17 @@ def ruleset(table: str, own: OwnEnds) -> str:
     return "\n".join([f"table {FAMILY} {table} {{", *lines, "}", ""])
 
 
-def _as_set(ports: Collection[int]) -> str:
-    """Return some ports as a set, which must not be empty; nothing uses port 0."""
-    return f"{{ {', '.join(map(str, sorted(ports) or [0]))} }}"
+def _as_set(members: Collection[object]) -> str:
+    """Return some ports or addresses as a set, which must not be empty; nothing uses 0."""
+    return f"{{ {', '.join(sorted(set(map(str, members))) or ['0'])} }}"
 
 
 def counts_in(listing: Sequence[Mapping[str, Any]]) -> Counts:
     """Return the counts in the listing of the table. Pure."""
-    counts = Counts([], [])
+    counts = Counts([], [], [])
+    by_hook = {"input": counts.received, "output": counts.sent, "postrouting": counts.forwarded}
     for counters in (part["set"] for part in listing if "set" in part):
-        own = counts.received if counters["name"].startswith("input") else counts.sent
+        own = by_hook[counters["name"].partition("_")[0]]
         for element in counters.get("elem", ()):
             caller, address, protocol, port = element["elem"]["val"]["concat"]
             own.append(

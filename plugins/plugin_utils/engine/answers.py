@@ -26,7 +26,7 @@ RETURNED = {
     "try_load": ("error",),
     "look": (
         "seconds", "requests", "addresses", "running", "abandoned", "listeners", "dialed", "accepted",
-        "received", "sent", "local_calls", "port_range",
+        "received", "sent", "forwarded", "local_calls", "announced", "port_range",
     ),
     "probe_ports": ("probes",),
     "served_names": ("names",),

@@ -60,6 +60,8 @@ class Flow(BaseModel):
     """Whether the caller is the testbed's load."""
     via: Text = ""
     """The floating address that was called, if any."""
+    through: list[Text] = []
+    """The hosts whose kernels have forwarded it, without a socket."""
     lasts: bool = False
     """Whether one connection stayed open throughout, as both ends agree."""
     idle: Figure = 0.0

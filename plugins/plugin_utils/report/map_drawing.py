@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from itertools import pairwise
 from typing import NamedTuple
 
 from ...module_utils.oci.installed import UNIT as CONTAINER_UNIT
@@ -23,6 +24,8 @@ MARGIN = 8
 BOW = 46
 """How far an arrow between two boxes of one column bends out."""
 MAX_LETTERS = 18
+KERNEL = "kernel"
+"""What stands in place of a unit, on a host that only forwards."""
 
 Place = tuple[str, str]
 """A host and a unit."""
@@ -62,9 +65,7 @@ def draw_map(site_map: SiteMap) -> Drawing:
     """Return the way of a request, and the connections that stay open between hosts of one unit."""
     names = short_names(list(site_map.running))
     flows = [flow for flow in site_map.flows if _is_drawn(flow, site_map)]
-    edges = {
-        (_caller(flow, site_map), _place(flow.callee)): flow for flow in sorted(flows, key=_is_on_the_way)
-    }
+    edges = {edge: flow for flow in sorted(flows, key=_is_on_the_way) for edge in _hops(flow, site_map)}
     units = [(host, unit) for host, own in site_map.running.items() for unit in own]
     places = list(dict.fromkeys([*(place for edge in edges for place in edge), *units]))
     sections = flow_lines(site_map, names)
@@ -73,7 +74,10 @@ def draw_map(site_map: SiteMap) -> Drawing:
     corners = _corners(places, edges)
     busy = {place for edge, flow in edges.items() if flow.grows for place in edge}
     boxes = [_box(place, corners[place], place in busy, site_map, names) for place in places]
-    arrows = [_arrow(corners[caller], corners[callee], flow) for (caller, callee), flow in edges.items()]
+    arrows = [
+        _arrow(corners[caller], corners[callee], flow, _label(callee, flow))
+        for (caller, callee), flow in edges.items()
+    ]
     width = max(box.x for box in boxes) + BOX_WIDTH + BOW + MARGIN
     return Drawing(width, max(box.y for box in boxes) + BOX_HEIGHT + MARGIN, boxes, arrows, sections)
 
@@ -85,6 +89,18 @@ def _is_on_the_way(flow: Flow) -> bool:
 def _is_drawn(flow: Flow, site_map: SiteMap) -> bool:
     is_between_peers = flow.lasts and flow.caller.unit == flow.callee.unit
     return (flow.grows or is_between_peers) and _caller(flow, site_map) != _place(flow.callee)
+
+
+def _hops(flow: Flow, site_map: SiteMap) -> Iterable[tuple[Place, Place]]:
+    forwarders = [(host, KERNEL) for host in flow.through]
+    return pairwise([_caller(flow, site_map), *forwarders, _place(flow.callee)])
+
+
+def _label(callee: Place, flow: Flow) -> str:
+    """Return the port at the tip of an arrow. A forwarder's is unknown, as it may have changed that."""
+    if callee != _place(flow.callee):
+        return ""
+    return "socket" if is_unix(flow.port) else flow.port
 
 
 def _place(end: End) -> Place:
@@ -150,7 +166,7 @@ def _shortened(text: str) -> str:
     return text if len(text) <= MAX_LETTERS else f"{text[: MAX_LETTERS - 1]}…"
 
 
-def _arrow(caller: tuple[float, float], callee: tuple[float, float], flow: Flow) -> Arrow:
+def _arrow(caller: tuple[float, float], callee: tuple[float, float], flow: Flow, port: str) -> Arrow:
     from_x = caller[0] + BOX_WIDTH
     from_y = caller[1] + BOX_HEIGHT / 2
     to_y = callee[1] + BOX_HEIGHT / 2
@@ -162,5 +178,4 @@ def _arrow(caller: tuple[float, float], callee: tuple[float, float], flow: Flow)
         return Arrow(path, 0, 0, "", flow.grows)
     middle = (from_x + callee[0]) / 2
     path = f"M{from_x},{from_y} C{middle},{from_y} {middle},{to_y} {callee[0] - 2},{to_y}"
-    port = "socket" if is_unix(flow.port) else flow.port
     return Arrow(path, callee[0] - 6, to_y - 8, port, flow.grows)

@@ -22,6 +22,8 @@ LEAST_FACTOR = 1.25
 
 Call = TypeVar("Call", Incoming, Outgoing)
 FlowKey = tuple[End, End, str, bool]
+Headers = tuple[str, str, str]
+"""The source, the address and the port of a call."""
 
 
 @dataclass(frozen=True)
@@ -47,16 +49,28 @@ class _Joiner:
 
     def flows(self) -> list[Flow]:
         """Return all flows, with their rates as `idle`."""
+        forwarders = self._forwarders()
         for host, look in self.looks.items():
             for callee, call in _with_callees(host, look, look.received):
                 for caller, share in self._callers(host, call):
-                    self._flow(caller, callee, call).idle += _rate(call.count * share, look)
+                    flow = self._flow(caller, callee, call)
+                    flow.idle += _rate(call.count * share, look)
+                    passed = {*flow.through, *forwarders.get(_headers(call), ())}
+                    flow.through = sorted(passed - {caller.host, host})
             for callee, call in _with_callees(host, look, look.accepted):
                 for caller in self._dialers(host, call):
                     self._flow(caller, callee, call).lasts = True
             for callee, local in _with_callees(host, look, look.local_calls):
                 self._flow(_end(host, local), callee, local).idle += _rate(local.count, look)
         return list(self._flows.values())[:MAX_ENTRIES]
+
+    def _forwarders(self) -> dict[Headers, list[str]]:
+        """Return the hosts that have passed on each call. It counts only if it has also arrived."""
+        forwarders: dict[Headers, list[str]] = {}
+        for host, look in self.looks.items():
+            for call in look.forwarded:
+                forwarders.setdefault(_headers(call), []).append(host)
+        return forwarders
 
     def _flow(self, caller: End, callee: End, call: Incoming | Outgoing) -> Flow:
         is_load = isinstance(call, Incoming) and caller.host in self.addresses.senders and not caller.unit
@@ -99,6 +113,10 @@ def _end(host: str, call: Outgoing | Listening) -> End:
     return End(host=host, unit=call.unit, program=call.program)
 
 
+def _headers(call: Incoming) -> Headers:
+    return call.source, call.address, call.port
+
+
 def _is_same(outgoing: Outgoing, incoming: Incoming) -> bool:
     return (outgoing.address, outgoing.port) == (incoming.address, incoming.port)
 
@@ -131,13 +149,16 @@ def join_looks(looks: Mapping[str, Look], addresses: Addresses, problems: Mappin
         flows=_Joiner(looks, addresses).flows(),
         running={host: look.running for host, look in looks.items()},
         abandoned={host: look.abandoned for host, look in looks.items() if look.abandoned},
-        holders={
-            address: [host for host, look in looks.items() if address in look.addresses]
-            for address in addresses.floating
-        },
+        holders={address: _holders(address, looks) for address in addresses.floating},
         port_ranges={host: look.port_range for host, look in looks.items() if look.port_range},
         problems=dict(problems),
     )
+
+
+def _holders(address: str, looks: Mapping[str, Look]) -> list[str]:
+    """Return the hosts of a floating address. Behind direct routing, backends also have it, but silently."""
+    announcing = [host for host, look in looks.items() if address in look.announced]
+    return announcing or [host for host, look in looks.items() if address in look.addresses]
 
 
 def under_load(idle: SiteMap, loaded: SiteMap, requests: float, seconds: float) -> SiteMap:

@@ -53,6 +53,8 @@ class Look(BaseModel):
     requests: Figure = 0.0
     """How many requests of the load this host has sent with success."""
     addresses: Bounded[Text] = []
+    announced: Bounded[Text] = []
+    """Those of the `addresses` for which it answers on the network."""
     port_range: PortRange | None = None
     running: Bounded[Text] = []
     abandoned: Bounded[Text] = []
@@ -61,4 +63,6 @@ class Look(BaseModel):
     accepted: Bounded[Incoming] = []
     sent: Bounded[Outgoing] = []
     received: Bounded[Incoming] = []
+    forwarded: Bounded[Incoming] = []
+    """The calls of other hosts that its kernel has passed on, as they have left it."""
     local_calls: Bounded[Outgoing] = []

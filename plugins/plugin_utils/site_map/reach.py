@@ -12,9 +12,14 @@ from .roles import is_in
 
 
 def busy_ends(site_map: SiteMap) -> set[End]:
-    """Return both ends of what grows: a worker that only fetches jobs is reached too."""
+    """Return both ends of what grows: a worker that only fetches jobs is reached too.
+
+    So is a host that forwards it. The unit that has set that up is unknown.
+    """
     flows = [flow for flow in site_map.flows if flow.grows]
-    return {flow.callee for flow in flows} | {flow.caller for flow in flows if not flow.is_load}
+    callers = {flow.caller for flow in flows if not flow.is_load}
+    forwarders = {End(host=host) for flow in flows for host in flow.through}
+    return {flow.callee for flow in flows} | callers | forwarders
 
 
 def unreached(site_map: SiteMap, groups: Sequence[PeerGroup]) -> list[PeerGroup]:
@@ -27,7 +32,7 @@ def unreached(site_map: SiteMap, groups: Sequence[PeerGroup]) -> list[PeerGroup]
 
 
 def _may_be_in(end: End, group: PeerGroup, groups: Sequence[PeerGroup]) -> bool:
-    """A caller whose unit is unknown belongs to a group if its host has no other."""
+    """An end whose unit is unknown belongs to a group if its host has no other."""
     on_its_host = [other for other in groups if end.host in other.nodes]
     return is_in(end, group) or (not end.unit and on_its_host == [group])
 

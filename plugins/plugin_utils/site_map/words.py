@@ -81,6 +81,8 @@ def _line(flows: Sequence[Flow], names: Mapping[str, str]) -> Line:
     caller = LOAD if first.is_load else _place([flow.caller for flow in flows], names)
     via = f" at {first.via}" if first.via else ""
     text = f"{caller} → {_place([flow.callee for flow in flows], names)}:{first.port}{via}"
+    if forwarders := [End(host=host) for flow in flows for host in flow.through]:
+        text += f" through {_place(forwarders, names)}"
     return Line(text, sum(flow.idle for flow in flows), sum(flow.loaded for flow in flows))
 
 

@@ -100,7 +100,10 @@ class Rank(NamedTuple):
 def entrances(
     site_map: SiteMap, tiers: Mapping[str, Sequence[str]], addresses: Mapping[str, str]
 ) -> list[Entrance]:
-    """Return the ports of the hosts that have a floating address, and then those of each tier's hosts."""
+    """Return the ports of the hosts that have a floating address, and then those of each tier's hosts.
+
+    Last come the places where a kernel may forward requests.
+    """
     ports: dict[str, set[int]] = {}
     for listener in site_map.listeners:
         is_tcp = listener.port.isascii() and listener.port.isdigit()
@@ -117,7 +120,25 @@ def entrances(
     fixed = fixed_ports(site_map.listeners, site_map.port_ranges)
     found = [entrance._replace(may_be_random=str(entrance.port) not in fixed) for entrance in found]
     found.sort(key=lambda entrance: entrance.may_be_random)
-    return list(dict.fromkeys(found))[:MAX_ENTRANCES]
+    own = list(dict.fromkeys(found))[:MAX_ENTRANCES]
+    forwarders = [Entrance((address,), 0, True) for address, holders in site_map.holders.items() if holders]
+    for hosts in tiers.values():
+        if ports.keys().isdisjoint(hosts):
+            forwarders.append(Entrance(tuple(addresses[host] for host in hosts), 0, False))
+    return [*own, *_forwarded_entrances(forwarders, own)]
+
+
+def _forwarded_entrances(forwarders: Sequence[Entrance], own: Sequence[Entrance]) -> list[Entrance]:
+    """Return each forwarder with the web's ports, and with those of its possible backends.
+
+    A kernel forwards without a socket, so only a probe shows its ports.
+    """
+    if not own:  # there is no backend
+        return []
+    ports = dict.fromkeys([*USUAL_PORTS.values(), *(entrance.port for entrance in own)])
+    listening = {(entrance.addresses, entrance.port) for entrance in own}
+    guesses = [forwarder._replace(port=port) for port in ports for forwarder in forwarders]
+    return [guess for guess in guesses if (guess.addresses, guess.port) not in listening][:MAX_ENTRANCES]
 
 
 def candidates(probes: Mapping[Entrance, Probe], holder_addresses: Sequence[str]) -> Iterator[Candidate]:

@@ -26,6 +26,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.site_map.buildi
     under_load,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.site_map.looks import Look
+from ansible_collections.foundation.testbed.plugins.plugin_utils.site_map.reach import tiers_left_out
 from ansible_collections.foundation.testbed.plugins.plugin_utils.site_map.words import (
     REQUEST_PATH,
     flow_lines,
@@ -77,11 +78,13 @@ def test_the_counters_of_the_table_are_read_by_their_hook():
     listing = [
         counters("input_ip", "10.0.0.2", "10.0.0.1", socket.IPPROTO_TCP, 80),
         counters("output_ip6", 33, "::1", socket.IPPROTO_UDP, 53),
+        counters("postrouting_ip", "10.0.0.9", "10.0.0.2", socket.IPPROTO_TCP, 81),
         {"set": {"name": "input_ip6"}},
     ]
     assert counts_in(listing) == (
         [Count("10.0.0.2", "10.0.0.1", "tcp", 80, 2)],
         [Count("33", "::1", "udp", 53, 2)],
+        [Count("10.0.0.9", "10.0.0.2", "tcp", 81, 2)],
     )
 
 
@@ -167,6 +170,29 @@ def test_two_programs_on_one_port_are_told_apart_by_their_addresses():
     received = [{"source": "10.0.0.9", "address": "10.0.0.100", "port": "80", "count": 9}]
     (flow,) = join_looks({"a": Look(listeners=listeners, received=received)}, ADDRESSES, {}).flows
     assert flow.callee == end("a/proxy")
+
+
+def behind_a_kernel(requests, address, /, **changed):
+    """Return the map of a server on b that gets the load at an address, while a forwards some call."""
+    call = {"source": "10.0.0.9", "address": address, "port": "80", "count": requests}
+    balancer = Look(addresses=["10.0.0.100"], announced=["10.0.0.100"], forwarded=[call | changed])
+    server = Look(addresses=["10.0.0.100"], listeners=[program("app", port="80")], received=[call])
+    return join_looks({"a": balancer, "b": server}, ADDRESSES, {})
+
+
+@pytest.mark.parametrize("address", ["10.0.0.100", "10.0.0.2"], ids=["direct routing", "NAT"])
+def test_a_host_that_forwards_the_load_without_a_socket_is_reached_and_drawn(address):
+    loaded = under_load(behind_a_kernel(0, address), behind_a_kernel(60, address), 60, 3)
+    assert tiers_left_out(loaded, {"a": "lb", "b": "web"}, ()) == []
+    assert loaded.holders == {"10.0.0.100": ["a"]}
+    assert flow_lines(loaded, {})[REQUEST_PATH][0].text.endswith(" through a")
+    assert [arrow.port for arrow in draw_map(loaded).arrows] == ["", "80"]
+
+
+@pytest.mark.parametrize("changed", [{"source": "10.0.0.8"}, {"address": "10.0.0.3"}, {"port": "81"}])
+def test_a_host_that_forwards_only_other_calls_is_not_reached(changed):
+    loaded = under_load(site_map([]), behind_a_kernel(60, "10.0.0.2", **changed), 60, 3)
+    assert tiers_left_out(loaded, {"a": "lb", "b": "web"}, ()) == ["lb"]
 
 
 def test_a_look_is_bounded_and_its_names_are_printable():

@@ -52,12 +52,21 @@ def test_ports_are_asked_at_the_floating_address_first_and_never_on_the_loopback
     listeners = [Listener(end=End(host=host), port=port, is_local=is_local) for host, port, is_local in ports]
     site_map = SiteMap(listeners=listeners, holders={"10.0.0.10": ["lb1"]})
     found = entrances(site_map, {"lb": ["lb1", "lb2"]}, {"lb1": "10.0.0.1", "lb2": "10.0.0.2"})
-    assert found == [FLOATING, SEVERAL._replace(port=80)]
+    assert found == [FLOATING, SEVERAL._replace(port=80), FLOATING._replace(port=443)]
 
 
 def test_a_floating_address_that_no_host_holds_leaves_the_ports_of_the_hosts():
     site_map = SiteMap(listeners=[Listener(end=End(host="lb1"), port="80")], holders={"10.0.0.10": []})
     assert entrances(site_map, {"lb": ["lb1"]}, {"lb1": "10.0.0.1"}) == [Entrance(("10.0.0.1",), 80, False)]
+
+
+def test_the_ports_of_backends_are_asked_at_a_floating_address_and_at_a_tier_without_any_socket():
+    site_map = SiteMap(
+        listeners=[Listener(end=End(host="web1"), port="8080")], holders={"10.0.0.10": ["lb1"]}
+    )
+    found = entrances(site_map, {"lb": ["lb1"], "web": ["web1"]}, {"lb1": "10.0.0.1", "web1": "10.0.0.2"})
+    forwarded = {(address, port) for address in ("10.0.0.10", "10.0.0.1") for port in (80, 443, 8080)}
+    assert {(one.addresses[0], one.port) for one in found} == {("10.0.0.2", 8080), *forwarded}
 
 
 def test_a_name_counts_only_if_it_has_a_page_of_its_own_and_one_balancer_alone_never():
