@@ -22,7 +22,7 @@ from ..plugin_utils.twin import units_key
 from ..plugin_utils.twin.load_proposal import load_lines
 from ..plugin_utils.twin.load_search import find_loads
 from ..plugin_utils.twin.open_line import OPEN_LOAD, OPEN_UNITS, has_line, replace_content, with_lines
-from ..plugin_utils.twin.running import Survey, survey_hosts
+from ..plugin_utils.twin.running import Survey, survey_hosts, wake_units
 from ..plugin_utils.twin.tier_proposal import propose_managed, propose_tiers, with_managed
 
 
@@ -55,11 +55,13 @@ class ActionModule(TwinAction):
             Display().display(f"units     {sentence}")
         for system in cluster.system_names():
             has_changed |= self._propose_load(
-                system, {host: listed_units[host] for host in cluster.members(system)}
+                system, {host: listed_units[host] for host in cluster.members(system)}, surveys
             )
         return {"changed": has_changed}
 
-    def _propose_load(self, system: str, units: Mapping[str, list[str]]) -> bool:
+    def _propose_load(
+        self, system: str, units: Mapping[str, list[str]], surveys: Mapping[str, Survey]
+    ) -> bool:
         """Write a load into a system's file if that still asks for one; returns whether it has changed."""
         file = all_systems()[system] / "system.yml"
         own = loaded_cluster().systems[short_name(system)]
@@ -68,6 +70,7 @@ class ActionModule(TwinAction):
         cluster = loaded_cluster().view(self.variables)
         with connected(self, self.variables, [*cluster.nodes, *cluster.observers]) as hosts:
             full_names = {host: list(map(full_unit_name, names)) for host, names in units.items()}
+            wake_units([hosts.by_name[host] for host in units], surveys, full_names)
             loads = find_loads(short_name(system), cluster, hosts, full_names)
         name = os.path.relpath(file)
         if not loads:

@@ -12,12 +12,12 @@ from typing import Any, TypedDict
 
 from ..checks import system as systems
 from ..checks.executing import run_step
-from ..linux import service_units
+from ..linux import service_units, socket_activation
 from ..linux.files import Lines
 from ..linux.service_units import UnitState
 from ..paths import unit_name
 from .heal import active_units
-from .ledger import ASKED_AGAIN, STOPPED_EARLY, Ledger
+from .ledger import ASKED_AGAIN, STOPPED_EARLY, WOKEN, Ledger
 from .recover import ledger_of, read_program
 from .unit import STEP_TIMEOUT_S
 
@@ -54,6 +54,8 @@ async def recover_from_outage(
     await ledger.clock.until(from_s)
     deadline_s = ledger.clock.now_s() + wait_s
     while not (await loop.run_in_executor(None, systems.status, system)).get("healthy"):
+        if await loop.run_in_executor(None, wake_once, ledger, units):
+            continue
         states = await loop.run_in_executor(None, service_units.show, units)
         if ledger.clock.now_s() >= deadline_s or any(state.active == "failed" for state in states):
             began_s = round(ledger.clock.now_s(), 6)
@@ -64,6 +66,19 @@ async def recover_from_outage(
             )  # fmt: skip
             return
         await asyncio.sleep(POLL_S)
+
+
+def wake_once(ledger: Ledger, units: Sequence[str]) -> bool:
+    """Start the units that wait behind their sockets; returns whether there were any.
+
+    A unit that has exited again stays down, or it could seem healthy just after each start.
+    """
+    entries = Lines(ledger.path).records()
+    tried = {unit for entry in entries if entry.get("event") == WOKEN for unit in entry["units"]}
+    woken = socket_activation.wake([unit for unit in units if unit not in tried])
+    if woken:
+        ledger.write(WOKEN, units=woken)
+    return bool(woken)
 
 
 class Comeback:
@@ -89,7 +104,7 @@ class Comeback:
             has_run = any(entry.get("system") == server["system"] for entry in self._steps())
             if not server["step"] or has_run:
                 continue
-            if trouble := _troubles_after(self._left_s(), [server]).get(server["system"]):
+            if trouble := _troubles_after(self._left_s(), [server], self._ledger).get(server["system"]):
                 began_s = round(self._ledger.clock.now_s(), 6)
                 outcome = _run(server["step"])
                 self._ledger.write(
@@ -103,7 +118,7 @@ class Comeback:
         if not self._concerns_the_run():
             return
         self.run_steps()
-        for system, trouble in _troubles_after(self._left_s(), self._servers).items():
+        for system, trouble in _troubles_after(self._left_s(), self._servers, self._ledger).items():
             self._ledger.write("unhealthy", system=system, waited_s=self._wait_s, **trouble)
 
     def _concerns_the_run(self) -> bool:
@@ -135,7 +150,7 @@ class Comeback:
         return max(self._wait_s - waited_s, min(self._wait_s, LEAST_WAIT_S))
 
 
-def _troubles_after(wait_s: float, servers: Sequence[Server]) -> dict[str, dict[str, Any]]:
+def _troubles_after(wait_s: float, servers: Sequence[Server], ledger: Ledger) -> dict[str, dict[str, Any]]:
     """Return what is wrong with each server that stays unhealthy for this long, by its system."""
     deadline_s = time.monotonic() + wait_s
     first_states: dict[str, list[UnitState]] = {}
@@ -143,6 +158,8 @@ def _troubles_after(wait_s: float, servers: Sequence[Server]) -> dict[str, dict[
         troubles = {}
         for server in servers:
             health = systems.status(server["system"], short=True)
+            if not health.get("healthy") and wake_once(ledger, server["units"]):
+                health = systems.status(server["system"], short=True)
             if not health.get("healthy"):
                 states = service_units.show(server["units"])
                 first = first_states.setdefault(server["system"], states)

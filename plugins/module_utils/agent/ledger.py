@@ -21,6 +21,8 @@ AFTER_LOAD = "after_load"
 BEFORE_HEAL = "before_heal"
 # The key of a `revert` with the dependents that had stayed down, and that the heal has started.
 LEFT_DOWN = "left_down"
+# The event with the `units` that were waiting behind their sockets, and that the agent has started.
+WOKEN = "woken"
 # The events after which nothing of a fault is left to do.
 OVER = ("gone", "idle", "error")
 

@@ -14,7 +14,7 @@ from typing import Any, Callable, Optional, TypeVar
 
 from ..checks import system
 from ..fault import Context, Fault, fault_class
-from ..linux import service_units
+from ..linux import service_units, socket_activation
 from ..load.early_end import until_early_heal
 from ..packets.probe import watch_edge
 from ..run_clock import RunClock
@@ -328,6 +328,8 @@ class FaultRun:
         down = []
         starting = []
         for name, state in zip(units, service_units.show(units)):
+            if socket_activation.is_waiting(state):
+                continue  # the next request would have started it
             if (state.active in ("failed", "inactive") or service_units.is_emptied(state)) and not state.job:
                 down.append(name)
             elif not state.up:

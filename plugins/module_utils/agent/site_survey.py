@@ -18,15 +18,17 @@ from typing import Any
 
 from ..linux.processes import of_units
 from ..linux.service_units import systemctl
+from ..linux.socket_activation import AT_BOOT
 from ..paths import ENROLMENT, UNITS_OF_IMAGE
 from .named_ports import places_of_settings
 
 UNIT_TYPES = "service,socket,timer,path"
 PROPERTIES = (
     "Id,LoadState,ActiveState,SubState,Type,Transient,UnitFileState,TriggeredBy,FragmentPath,DropInPaths,"
-    "InactiveExitTimestampMonotonic,ConditionResult,ConditionTimestampMonotonic"
+    "InactiveExitTimestampMonotonic,ConditionResult,ConditionTimestampMonotonic,Accept"
 )
 LISTENING = "0A"
+FOLDERS_OF_PACKAGES = ("/lib/", "/usr/lib/")
 
 Properties = Mapping[str, str]
 
@@ -67,11 +69,12 @@ def _started_s(unit: Properties) -> float:
 
 
 def _facts(unit: Properties, enrolled_s: float, of_image: Sequence[str]) -> dict[str, Any]:
-    is_enabled = unit.get("UnitFileState", "").startswith(("enabled", "generated"))
+    is_enabled = unit.get("UnitFileState", "").startswith(AT_BOOT)
     booted_s = time.time() - time.monotonic()
     # After a reboot, every unit has started later than the enrolment.
     was_started = booted_s + _started_s(unit) > enrolled_s and not (is_enabled and _init_is_newer(enrolled_s))
     is_running = unit["SubState"] == "running"
+    is_in_use = is_running or unit["SubState"] == "listening"
     is_wanted = was_started or unit["Id"] in of_image
     return {
         "name": unit["Id"],
@@ -81,8 +84,11 @@ def _facts(unit: Properties, enrolled_s: float, of_image: Sequence[str]) -> dict
         "is_transient": unit.get("Transient") == "yes",
         "file_state": unit.get("UnitFileState", ""),
         "is_triggered": bool(unit.get("TriggeredBy")),
+        "sockets": [name for name in unit.get("TriggeredBy", "").split() if name.endswith(".socket")],
+        "starts_instances": unit.get("Accept") == "yes",
+        "is_of_package": unit.get("FragmentPath", "").startswith(FOLDERS_OF_PACKAGES),
         "programs": sorted({process.name for process in of_units([unit["Id"]])}) if is_running else [],
-        "is_touched": is_wanted or (is_running and _has_newer_file(_places(unit), enrolled_s)),
+        "is_touched": is_wanted or (is_in_use and _has_newer_file(_places(unit), enrolled_s)),
     }
 
 

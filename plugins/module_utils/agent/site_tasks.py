@@ -8,6 +8,7 @@ from functools import partial
 from typing import Any, Optional
 
 from ..checks import tiers
+from ..linux import socket_activation
 from ..load import client_variables
 from ..packets.addresses import announced_addresses
 from . import heal as healing
@@ -22,6 +23,13 @@ Answer = dict[str, Any]
 def survey(check: bool, named: list[str]) -> Answer:
     """Report what runs on this host of a twin, and which of the `named` units exist."""
     return site_survey.survey(named)
+
+
+def wake_units(check: bool, units: list[str]) -> Answer:
+    """Start those of some units that wait behind their sockets, on this host of a twin."""
+    require_own_host()
+    socket_activation.wake(units)
+    return {}
 
 
 def describe(check: bool, units: list[str], files: list[str], words: list[str]) -> Answer:

@@ -14,6 +14,8 @@ from pathlib import Path
 from typing import Any, Callable, Optional
 
 from ..checks import system, tiers
+from ..checks.system import stopped_units
+from ..linux import socket_activation
 from ..linux.files import Lines, read_json
 from ..linux.kernel_settings import Kernel
 from ..linux.tools import add_system_tools
@@ -31,7 +33,7 @@ from . import preflight as checks
 from .ad_hoc import fault, ledger
 from .checking import acknowledged, ask_checks
 from .claim import NodeBusy, claimed
-from .comeback import TOO_LATE_S, Comeback, Server, time_for_step_s
+from .comeback import TOO_LATE_S, Comeback, Server, time_for_step_s, wake_once
 from .cpu_readings import record_cpu
 from .enrolment import NotEnrolled, attached_with, require, require_own_host
 from .exits import record_exits
@@ -41,7 +43,7 @@ from .ledger import AFTER_LOAD, ASKED_AGAIN
 from .port_probes import probe_ports, served_names
 from .problems import TaskFailed
 from .recover import ledger_of, read_program
-from .site_tasks import addresses, describe, look, start_site, survey, try_load
+from .site_tasks import addresses, describe, look, start_site, survey, try_load, wake_units
 from .states import holds
 from .store_tasks import create_place, read_back, remove_places
 from .unit import start_unit
@@ -82,6 +84,9 @@ def preflight(
     if answer["outdated"]:
         return answer | checks.preflight([], [], 0.0)
     tiers.store(wanted.get("tiers", {}))
+    if not check:
+        for name in systems:
+            socket_activation.wake(stopped_units(name))
     answer |= checks.preflight(systems, faults, patience_s, with_traces)
     answer["blockers"] += checks.missing_for_load(load_packages or [])
     if queries:
@@ -277,8 +282,13 @@ def fault_info(check: bool) -> Answer:
     }
 
 
-def healthy(check: bool, system: str, timeout_s: float) -> Answer:
-    """Wait until the system on this node is healthy."""
+def healthy(check: bool, system: str, timeout_s: float, run: str = "") -> Answer:
+    """Wait until the system on this node is healthy, perhaps after the faults of a `run`."""
+    stopped = [] if check else stopped_units(system)
+    if stopped and run:
+        wake_once(ledger_of(run_dir(run), read_program(run_dir(run))), stopped)
+    elif stopped:
+        socket_activation.wake(stopped)
     health = _wait_for_health(system, lambda answer: bool(answer["healthy"]), 0 if check else timeout_s)
     if health["healthy"]:
         return {"health": health}
@@ -308,6 +318,8 @@ def ask_state(
     """Read what the conditions of the steady state refer to: states of the system, and metrics."""
     answer: Answer = {}
     if system:
+        if not check:
+            socket_activation.wake(stopped_units(system))
         wanted = [each for each in conditions if "state" in each and each.get("nodes", "all") == "all"]
         answer["health"] = _wait_for_health(
             system, lambda health: all(holds(condition, health, {}) for condition in wanted), wait_s
@@ -392,7 +404,7 @@ def collected(check: bool, run: str) -> Answer:
 
 AD_HOC = (fault, fault_info, ledger)
 OF_A_CAMPAIGN = (objection, vacant, reset, sync_if_stopped, mark_second_wait, resume_load)
-OF_A_TWIN = (addresses, survey, describe, start_site, try_load, look, probe_ports, served_names)
+OF_A_TWIN = (addresses, survey, wake_units, describe, start_site, try_load, look, probe_ports, served_names)
 OF_A_RUN = (
     keep_variables, preflight, update, stage, arm, progress, end_load, ask_state, acknowledged, ask_checks,
     recovery_steps, collect, fetch, collected, create_place, read_back, remove_places,

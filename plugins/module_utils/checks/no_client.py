@@ -21,7 +21,7 @@ def adapter(units: Sequence[str]) -> dict[str, Any]:
         error = stopped_unit(units)
         return {"healthy": not error, "error": error or None}
 
-    return {"status": status, "version": lambda: "unknown", "testbed_stands_in": True}
+    return {"status": status, "version": lambda: "unknown", "testbed_stands_in": True, "testbed_units": units}
 
 
 def forget() -> None:

@@ -51,6 +51,16 @@ def status(system: str, short: bool = False) -> dict[str, Any]:
         }
 
 
+def stopped_units(system: str) -> list[str]:
+    """Return the units that `status` demands, and that do not run; never raises."""
+    try:
+        tier_part = tiers.own_part(system)
+        units = tier_part["units"] if tier_part else client_module(system).testbed_units
+        return [unit for unit in units if stopped_unit([unit])]
+    except Exception:  # the system has a client of its own, or its status says what is wrong
+        return []
+
+
 def _ask(system: str, short: bool) -> Any:
     adapter = client_module(system)
     return adapter.short_status() if short and hasattr(adapter, "short_status") else adapter.status()

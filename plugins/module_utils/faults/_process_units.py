@@ -26,7 +26,7 @@ def being_stopped(before: Mapping[str, UnitState], now: Mapping[str, UnitState])
     return [name for name, state in now.items() if state.stopping and state.job and not before[name].stopping]
 
 
-def surroundings(states: Sequence[UnitState]) -> dict[str, list[str]]:
+def surroundings(states: Sequence[UnitState], others: Iterable[Undo] = ()) -> dict[str, list[str]]:
     """Return what else a heal looks after, for the undo record of a fault on these units."""
     own = {state.name for state in states}
     dependents: list[str] = []
@@ -35,10 +35,11 @@ def surroundings(states: Sequence[UnitState]) -> dict[str, list[str]]:
         newest = [state for state in service_units.show(further) if state.wanted and _may_start(state.name)]
         own.update(further)
         dependents += [state.name for state in newest]
-    sockets = [name for state in states for name in state.triggers if name.endswith(".socket")]
+    sockets = service_units.show([name for state in states for name in state.sockets])
+    of_others = {name for other in others for name in other.get("sockets", ())}  # these may have stopped them
     return {
         "dependents": dependents,
-        "sockets": [state.name for state in service_units.show(sockets) if state.wanted],
+        "sockets": [state.name for state in sockets if state.wanted or state.name in of_others],
         "with_processes": [state.name for state in states if not service_units.is_emptied(state)],
     }
 
@@ -68,15 +69,25 @@ def start_again(undo: Undo, others: Sequence[Undo]) -> list[str]:
     states = service_units.show(must_run(undo, others))
     # The fault's stop may still wait for other units. A start replaces that job.
     down = [state.name for state in states if not state.up or state.job]
-    if down:  # a socket fails if it cannot start its service, and must come up before that does
-        down += [state.name for state in service_units.show(undo.get("sockets", ())) if not state.up]
-    _start(down)
+    # A hold stops the sockets, and a socket fails if it cannot start its service.
+    sockets = _closed_sockets(undo, others) if down or undo["hold"] else []
+    # systemd opens no socket whose service already runs.
+    too_early = [state for state in states if state.name not in down and set(state.sockets) & set(sockets)]
+    service_units.start([state.name for state in too_early], "restart")
+    _start([*sockets, *down])
     had_processes = [state for state in states if state.name in undo.get("with_processes", ())]
     service_units.start([state.name for state in had_processes if service_units.is_emptied(state)], "restart")
     wanted = [name for name in undo.get("dependents", ()) if name not in _left_alone(others)]
     stopped = [state for state in service_units.show(wanted if states else ()) if not state.wanted]
     _start([state.name for state in stopped])
     return [state.name for state in stopped if not (state.job or state.is_upheld or state.triggers)]
+
+
+def _closed_sockets(undo: Undo, others: Iterable[Undo]) -> list[str]:
+    """Return the sockets that listened before a fault and are down, unless another fault holds them."""
+    kept = {name for other in others if other["hold"] for name in other.get("sockets", ())}
+    sockets = service_units.show([name for name in undo.get("sockets", ()) if name not in kept])
+    return [state.name for state in sockets if not state.up or state.job]
 
 
 def _start(names: Sequence[str]) -> None:

@@ -321,7 +321,7 @@ class ProcessFault(Fault):
             "pattern": self.pattern,
             "program": self.program.get("program"),
             "units": _process_units.ran_before(states, others),
-            **({} if self.action == "pause" else _process_units.surroundings(states)),
+            **({} if self.action == "pause" else _process_units.surroundings(states, others)),
             "stopped_before": sorted(_paused.stopped(targets) - _paused.stopped_by(others)),
         }
 
@@ -371,9 +371,17 @@ class ProcessFault(Fault):
             raise RuntimeError(f"systemctl restart: {done.stderr.strip()}")
 
     def _keep_down(self) -> None:
-        """Stop the units, so that systemd does not restart them, and ban any start; a revert waits for it."""
+        """Stop the units, so that systemd does not restart them, and ban any start; a revert waits for it.
+
+        Their sockets are stopped too, or the next connection would start them before the ban is loaded.
+        """
+        sockets = [] if self.is_managed else self.undo()["sockets"]
         with held(self.marker) as there:
             try:
+                if there and sockets:  # without the units that require only a socket
+                    service_units.systemctl(
+                        "stop", "--no-block", "--job-mode=ignore-requirements", "--", *sockets
+                    )
                 if there:
                     service_units.systemctl("stop", "--no-block", "--", *self.before)
             finally:

@@ -57,6 +57,11 @@ class UnitState:
         return self.active in STARTING
 
     @property
+    def sockets(self) -> list[str]:
+        """The socket units that start it."""
+        return [name for name in self.triggers if name.endswith(".socket")]
+
+    @property
     def has_timed_out(self) -> bool:
         """Whether systemd has ended it for being too slow."""
         return self.result in ("timeout", "watchdog")

@@ -21,6 +21,7 @@ RETURNED = {
     "reset": ("wrote",),
     "sync_if_stopped": ("synced",),
     "survey": ("units", "real_names", "disabled_names", "ports", "addresses"),
+    "wake_units": (),
     "describe": ("units", "run_folders", "mentions"),
     "start_site": ("waiting", "unhealthy", "ports", "port_range", "addresses"),
     "try_load": ("error",),

@@ -67,7 +67,8 @@ def _wait(run: Run, host: Host) -> Answer:
     answer = host.ask("resume_load", {"run": run.name}, RESUME_S) if generates else {}
     for system in host.settings.systems:  # collecting records a server that stays unhealthy
         timeout_s = max(deadline_s - time.monotonic(), 0.0)
-        host.ask("healthy", {"system": system, "timeout_s": timeout_s}, timeout_s + LONGEST_WAIT_S)
+        question = {"system": system, "timeout_s": timeout_s, "run": run.name}
+        host.ask("healthy", question, timeout_s + LONGEST_WAIT_S)
     return answer
 
 

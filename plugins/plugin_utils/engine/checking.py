@@ -159,7 +159,7 @@ def close_checks(run: Run, hosts: Hosts, user: User) -> None:
 def await_health(run: Run, hosts: Hosts, user: User, wait_s: float) -> bool:
     """Wait until the system is healthy on all its nodes; returns whether it is."""
     waiting, deadline_s = run.plan.checks.nodes, time.monotonic() + wait_s
-    question = {"system": run.plan.scenario.system, "timeout_s": 1.0}
+    question = {"system": run.plan.scenario.system, "timeout_s": 1.0, "run": run.name}
     while True:
         answers = hosts.each(lambda _run, host: host.ask("healthy", question), run, waiting)
         waiting = [name for name in waiting if problem_of(answers[name])]

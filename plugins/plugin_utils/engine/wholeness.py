@@ -14,6 +14,7 @@ from ..records.plan import Plan
 from ..records.run_state import Refused
 from ..records.site_map import RunMaps, SiteMap
 from ..site_map.wholeness import differences, has_links, stopped_units
+from .answers import problem_of
 from .hosts import Hosts
 from .looking import WINDOW_S, Cartographer
 from .run import Run
@@ -80,6 +81,8 @@ def await_whole(run: Run, hosts: Hosts, user: User) -> None:
     from_s = run.now_s()
     while True:
         maps.after = cartographer.sockets(seconds)
+        if _have_stopped_units_come_up(run, hosts, maps.after):
+            maps.after = cartographer.sockets(seconds)
         if run.now_s() - from_s >= patience_s(plan, maps, maps.after):
             break
         if user.interrupted():
@@ -87,6 +90,14 @@ def await_whole(run: Run, hosts: Hosts, user: User) -> None:
         time.sleep(AGAIN_S)
     maps.waited_s = round(max(run.now_s() - plan.duration_s, 0.0), 1)
     maps.write(run.folder)
+
+
+def _have_stopped_units_come_up(run: Run, hosts: Hosts, site_map: SiteMap) -> bool:
+    """Return whether a host with a stopped unit is healthy now. Asking starts a unit behind its socket."""
+    nodes = sorted({node for node, _unit in stopped_units(site_map, run.plan.site.peer_groups)})
+    question = {"system": run.plan.scenario.system, "timeout_s": 0.0, "run": run.name}
+    answers = hosts.each(lambda _run, host: host.ask("healthy", question), run, nodes)
+    return any(not problem_of(answer) for answer in answers.values())
 
 
 def is_whole(run: Run) -> bool:

@@ -30,7 +30,7 @@ from ..site_map.wholeness import differences, has_links
 from . import unfinished
 from .deployed_state import DeployedHost, DeployedState, Lack, Readiness, lacks, reason_against_disks
 from .holders import await_settled_holders
-from .running import Survey, ask_all, survey_hosts
+from .running import Survey, ask_all, survey_hosts, wake_units
 
 ON_VMS = "only containers keep a copy of their disks"
 NOT_HEALTHY = "the restored site is not healthy"
@@ -89,12 +89,15 @@ class Restorer:
             lambda: len(self._held(self._survey())) == len(self.floating_addresses), FLOATING_S, POLL_S
         )
         surveys = self._survey()
+        # The first `up` lists the units only later.
+        unlisted = {name: survey.services for name, survey in surveys.items() if not self.groups}
+        units = {host.name: unlisted.get(host.name, host.settings.units) for host in self._site_hosts()}
+        wake_units(self._site_hosts(), surveys, units)
         hosts = {name: DeployedHost.of(survey) for name, survey in surveys.items()}
         state = DeployedState(checksum=self.checksum, hosts=hosts, floating_addresses=self._held(surveys))
         state.deployed_at = datetime.now(UTC).strftime("%Y-%m-%d %H:%M UTC")
         state.collections = collections
-        if self.cartographer:  # the first `up` lists the units only later
-            unlisted = {name: survey.services for name, survey in surveys.items() if not self.groups}
+        if self.cartographer:
             state.site_map = replace(self.cartographer, unlisted=unlisted).sockets(WINDOW_S)
         state.without_disks = self._keep_disks(self.disks) if self.disks else ON_VMS
         state.write(self.folder)

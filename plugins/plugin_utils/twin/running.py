@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from fnmatch import fnmatchcase
 from typing import Annotated
@@ -13,6 +13,7 @@ from pydantic import BaseModel, Field, ValidationError
 
 from ...module_utils.faults._process_words import UNIT_TYPES
 from ...module_utils.lab.command import LabError
+from ...module_utils.linux.socket_activation import AT_BOOT
 from ..engine.answers import Answer, problem_of
 from ..engine.hosts import Host
 
@@ -46,6 +47,12 @@ class Unit(BaseModel):
     is_transient: bool = False
     file_state: str = "enabled"
     is_triggered: bool = False
+    sockets: list[UnitName] = []
+    """The socket units that start it."""
+    starts_instances: bool = False
+    """Whether it is a socket that starts another service for each connection."""
+    is_of_package: bool = False
+    """Whether its file is where packages have theirs."""
     is_touched: bool = True
     programs: list[str] = []
     """The names of its processes."""
@@ -63,7 +70,14 @@ class Unit(BaseModel):
     @property
     def is_on_demand(self) -> bool:
         """Whether a socket, a timer or a path starts it, and a boot does not."""
-        return self.is_triggered and not self.file_state.startswith(("enabled", "generated"))
+        return self.is_triggered and not self.file_state.startswith(AT_BOOT)
+
+    @property
+    def is_open_socket(self) -> bool:
+        """Whether it is a socket that listens because of the playbooks."""
+        return (
+            self.name.endswith(".socket") and self.state == "active" and self.is_touched and not self.is_base
+        )
 
     @property
     def is_running(self) -> bool:
@@ -84,25 +98,31 @@ class Survey(BaseModel):
 
     @property
     def services(self) -> list[str]:
-        """The services that run because of the playbooks.
+        """The services that run because of the playbooks, or that their first request will start."""
+        return [unit.name for unit in self.units if self._is_service(unit)]
 
-        A transient one could not be started again, and one that starts on demand need not run.
-        """
-        return [
-            unit.name
-            for unit in self.units
-            if unit.is_running
-            and unit.is_touched
-            and not (unit.is_base or unit.is_transient or unit.is_on_demand)
-        ]
+    def _is_service(self, unit: Unit) -> bool:
+        if unit.is_base or unit.is_transient:  # a transient unit could not be started again
+            return False
+        if not unit.is_on_demand:
+            return unit.is_running and unit.is_touched
+        # Packages bring helpers behind sockets, which the site may never use, and which exit when idle.
+        sockets = self._open_sockets(unit)
+        is_of_package = unit.is_of_package and all(socket.is_of_package for socket in sockets)
+        return unit.is_daemon and bool(sockets) and not is_of_package
+
+    def _open_sockets(self, service: Unit) -> list[Unit]:
+        """Return the playbooks' sockets that start a service for all of their connections."""
+        sockets = (unit for unit in self.units if unit.name in service.sockets)
+        return [socket for socket in sockets if socket.is_open_socket and not socket.starts_instances]
 
     @property
     def disabled_services(self) -> list[str]:
-        """Those of the `services` that do not start at boot, by their short names."""
+        """Those of the `services` that neither a boot nor a socket starts, by their short names."""
         return [
             short_unit(unit.name)
             for unit in self.units
-            if unit.name in self.services and unit.file_state == "disabled"
+            if unit.name in self.services and unit.file_state == "disabled" and not unit.is_on_demand
         ]
 
     @property
@@ -117,8 +137,20 @@ class Survey(BaseModel):
 
     def unlisted(self, listed_units: Collection[str]) -> list[str]:
         """Return the `services` that are not among the listed units, by their short names."""
+        return self._without(self.services, listed_units)
+
+    def left_out(self, listed_units: Collection[str]) -> list[str]:
+        """Return the `unlisted` services, and whatever else a socket of the playbooks starts."""
+        names = self.services
+        for unit in self.units:
+            is_behind_socket = unit.is_daemon and not unit.is_base and bool(self._open_sockets(unit))
+            if is_behind_socket or (unit.is_open_socket and unit.starts_instances):
+                names.append(unit.name)
+        return self._without(dict.fromkeys(names), listed_units)
+
+    def _without(self, names: Iterable[str], listed_units: Collection[str]) -> list[str]:
         listed = {short_unit(self.real_names.get(unit, unit)) for unit in listed_units}
-        return [name for name in map(short_unit, self.services) if name not in listed]
+        return [name for name in map(short_unit, names) if name not in listed]
 
     def has_unit(self, name: str) -> bool:
         """Return whether a listed unit exists."""
@@ -145,3 +177,14 @@ def survey_hosts(hosts: Iterable[Host], further: Sequence[str] = ()) -> dict[str
         except ValidationError:
             raise LabError(f"{name} does not list its services: its answer has an unexpected form") from None
     return surveys
+
+
+def wake_units(
+    hosts: Iterable[Host], surveys: Mapping[str, Survey], units: Mapping[str, Sequence[str]]
+) -> None:
+    """Start those of each host's `units` that wait behind their sockets, so that a map shows them.
+
+    A unit that does not start is left to the next check of the site's health.
+    """
+    with_sockets = [host for host in hosts if any(unit.is_open_socket for unit in surveys[host.name].units)]
+    ask_all(with_sockets, lambda host: host.ask("wake_units", {"units": list(units[host.name])}))

@@ -47,7 +47,7 @@ def differences(listed_units: Mapping[str, Sequence[str]], surveys: Mapping[str,
     unlisted: dict[str, list[str]] = {}
     missing: dict[str, list[str]] = {}
     for host, survey in surveys.items():
-        for service in survey.unlisted(listed_units[host]):
+        for service in survey.left_out(listed_units[host]):
             unlisted.setdefault(service, []).append(host)
         for unit in listed_units[host]:
             if not survey.has_unit(unit):

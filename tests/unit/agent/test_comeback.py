@@ -63,6 +63,19 @@ def test_a_server_that_stays_down_is_recorded_with_its_units(events):
     assert (entry["event"], entry["error"], entry["exited"]) == ("unhealthy", "refused", ["db.service"])
 
 
+@pytest.mark.parametrize(("works", "expected"), [(True, ["woken"]), (False, ["woken", "unhealthy"])])
+def test_a_server_behind_its_socket_is_started_once_and_must_then_be_healthy(
+    events, tmp_path, monkeypatch, works, expected
+):
+    def wake(units):
+        if works:
+            (tmp_path / "up").touch()
+        return units
+
+    monkeypatch.setattr(comeback.socket_activation, "wake", wake)
+    assert [entry["event"] for entry in events(wait_s=0.5)] == expected
+
+
 def test_the_operators_step_may_bring_the_server_back(events, tmp_path):
     (entry,) = events([sys.executable, "-c", f"open({str(tmp_path / 'up')!r}, 'w')"])
     assert (entry["event"], entry["outcome"]) == ("recovery_step", "exit status 0")

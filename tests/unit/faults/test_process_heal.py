@@ -69,7 +69,38 @@ def test_a_socket_that_has_failed_is_started_with_its_service(systemd):
     systemd.set("app.service", "inactive")
     systemd.set("app.socket", "failed")
     assert _process_units.start_again(undo, []) == []
-    assert systemd.commands == [("start", "app.service", "app.socket")]
+    assert systemd.commands == [("start", "app.socket", "app.service")]
+
+
+def test_the_socket_of_a_hold_is_opened_again_even_if_its_service_was_only_waiting(systemd):
+    systemd.set("app.service", "inactive", triggers=("app.socket",))
+    systemd.set("app.socket")
+    undo = systemd.undo("app.service") | {"units": {"app.service": False}}
+    systemd.set("app.socket", "inactive")
+    _process_units.start_again(undo, [])
+    assert systemd.commands == [("start", "app.socket")]
+
+
+def test_of_two_holds_the_last_one_opens_the_socket(systemd):
+    systemd.set("app.service", triggers=("app.socket",))
+    systemd.set("app.socket")
+    first = systemd.undo("app.service")
+    systemd.set("app.service", "inactive", triggers=("app.socket",))
+    systemd.set("app.socket", "inactive")
+    second = first | _process_units.surroundings([systemd.units["app.service"]], [first])
+    _process_units.start_again(first, [second])
+    assert systemd.commands == []
+    _process_units.start_again(second, [])
+    assert systemd.commands == [("start", "app.socket", "app.service")]
+
+
+def test_a_service_that_was_started_without_its_socket_is_restarted_with_it(systemd):
+    systemd.set("app.service", triggers=("app.socket",))
+    systemd.set("app.socket")
+    undo = systemd.undo("app.service")
+    systemd.set("app.socket", "inactive")
+    _process_units.start_again(undo, [])
+    assert systemd.commands == [("restart", "app.service"), ("start", "app.socket")]
 
 
 @pytest.mark.parametrize(("before", "commands"), [("running", [("restart", "old.service")]), ("exited", [])])

@@ -90,6 +90,31 @@ def test_nothing_is_said_if_the_tiers_list_each_service_even_by_an_alias():
     assert list(units_key.differences({"db": ["redis.service"]}, {"db": survey})) == []
 
 
+@pytest.mark.parametrize(
+    ("service", "socket", "proposed", "named"),
+    [
+        ({}, {}, ["app"], ["app"]),
+        ({"state": "inactive", "sub_state": "dead"}, {}, ["app"], ["app"]),
+        ({"is_of_package": True}, {}, ["app"], ["app"]),
+        ({"is_of_package": True}, {"is_of_package": True}, [], ["app"]),
+        ({}, {"starts_instances": True}, [], ["app.socket"]),
+        ({}, {"is_touched": False}, [], []),
+        ({"is_one_shot": True}, {}, [], []),
+    ],
+)
+def test_what_a_socket_of_the_playbooks_starts_is_proposed_or_at_least_named(
+    service, socket, proposed, named
+):
+    on_demand = {"is_triggered": True, "sockets": ["app.socket"], "file_state": "disabled"}
+    survey = Survey(
+        units=[Unit(name="app.service", **on_demand, **service), Unit(name="app.socket", **socket)]
+    )
+    assert (survey.unlisted([]), survey.left_out([])) == (proposed, named)
+    assert len(list(units_key.differences({"web": []}, {"web": survey}))) == len(named)
+    assert "app" not in survey.left_out(["app.service"])
+    assert survey.disabled_services == []  # or it would be taken for a cluster manager's
+
+
 def test_unlisted_services_and_units_that_do_not_exist_are_named_with_their_hosts():
     survey = Survey(units=[Unit(name="nginx.service")])
     unlisted, missing = units_key.differences({"a": ["ngnix.service"], "b": []}, {"a": survey, "b": survey})

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ....module_utils.agent.ledger import WOKEN
 from ....module_utils.oci.installed import UNIT as CONTAINER_UNIT
 from ....module_utils.services import short_name
 from ....module_utils.words import duration
@@ -14,6 +15,7 @@ from ...records.judgement import (
     SERVER_DOWN,
     Judgement,
     Symptom,
+    note,
     of_part,
 )
 from ...records.ledger_entry import Entry, number
@@ -30,6 +32,12 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
     """
     if not evidence.is_whole:
         return
+    for entry in evidence.events(WOKEN):
+        for unit in entry.get("units") or ():
+            where = f"{short_name(printable(unit, 255))} on {printable(entry['node'], 255)}"
+            yield note(
+                f"{where} was waiting for a request on its socket. The testbed started it to check it."
+            )
     servers = list(apply_excuses((_down(entry, evidence) for entry in evidence.unhealthy), evidence))
     broken = {server.subject for server in servers if server.part.exited and server.verdict != "pass"}
     yield from (server for server in servers if server.part.exited or server.subject not in broken)
