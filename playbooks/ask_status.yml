@@ -22,6 +22,13 @@
       timeout: 60
       failed_when: false
 
+    - name: Ask whether a reset is due
+      foundation.testbed.twin_state:
+        state: due
+      run_once: true # noqa: run-once[task]
+      register: status_reset
+      when: testbed_restores | default(false)
+
     - name: Keep the answers
       ansible.builtin.set_fact:
         status_answer:
@@ -31,6 +38,7 @@
           address: "{{ testbed_address }}"
           is_observer: "{{ inventory_hostname not in groups.nodes }}"
           is_job: "{{ testbed_is_job | default(false) }}"
+          reset_is_due: "{{ status_reset.is_due | default(false) }}"
           fault_info: "{{ status_faults }}"
           healthy: "{{ status_health.results | default([]) }}"
 

@@ -1,5 +1,8 @@
 ---
 # Run one scenario. With --check, only compile the plan and show it.
+- name: Finish what a stopped campaign has left
+  ansible.builtin.import_playbook: reset_if_due.yml
+
 - name: Compile the scenario
   hosts: localhost
   gather_facts: false

@@ -7,7 +7,9 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any, ClassVar
 
+from ..module_utils.linux.files import read_json
 from ..module_utils.mistake import Mistake
+from ..plugin_utils.ansible_adapter.provider_faults import lab_of
 from ..plugin_utils.ansible_adapter.searching_action import SEARCHING_ARGUMENTS, SearchingAction
 from ..plugin_utils.campaign import beginning, grid_tables, journal, resuming
 from ..plugin_utils.campaign.choosing_cells import former_name_warnings, only_system, read_selection
@@ -20,7 +22,9 @@ from ..plugin_utils.strategy.drawable import build_space
 from ..plugin_utils.strategy.grid.changes import EarlierGrid
 from ..plugin_utils.strategy.grid_campaign import GridCampaign
 from ..plugin_utils.strategy.space import Space
+from ..plugin_utils.strategy.stages.boots import TwinFacts
 from ..plugin_utils.strategy.subject import read_subject
+from ..plugin_utils.twin.deployed_state import PLAYBOOK_TIME
 
 
 class ActionModule(SearchingAction):
@@ -34,14 +38,17 @@ class ActionModule(SearchingAction):
         **SEARCHING_ARGUMENTS,
     }
 
+    BEGINS_WITH_BOOT: ClassVar = True
+
     def carry_out(self) -> dict[str, Any]:
         space, summary, folder = self._prepare()
         for warning in space.subject.warnings:
             self.user.output.warning(warning)
         most_labs = self.room.most
+        twin = self._twin_facts()
         if self._task.check_mode:
             summary.longest_outage_s = space.subject.longest_outage_s
-            summary.grid = GridCampaign(space, summary.shard).whole_grid
+            summary.grid = GridCampaign(space, summary.shard, twin).whole_grid
             self.live.say(f"{opening(space, summary, most_labs)}\n\n{grid_tables.terminal_text(summary)}")
             return {"changed": False}
         tries_fixes = isinstance(self.room, TwinRoom) and most_labs > 1
@@ -49,8 +56,15 @@ class ActionModule(SearchingAction):
             space,
             summary,
             folder,
-            lambda own: GridRun(space, summary, own, self.live, most_labs, tries_fixes),
+            lambda own: GridRun(space, summary, own, self.live, most_labs, tries_fixes, twin),
         )
+
+    def _twin_facts(self) -> TwinFacts | None:
+        """Return what is known about a twin that can boot from the copies of its disks."""
+        if not isinstance(self.room, TwinRoom):
+            return None
+        playbook_s = read_json(lab_of(self.cluster.testbed_id, self.variables).home / PLAYBOOK_TIME)
+        return TwinFacts(self.room.most > 1, self.is_deployed, playbook_s or 0.0)
 
     def _prepare(self) -> tuple[Space, Summary, Path | None]:
         """Check all input; returns the folder only of a grid that is resumed."""

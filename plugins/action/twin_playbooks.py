@@ -8,16 +8,19 @@ import contextlib
 import shutil
 import time
 from collections.abc import Callable, Iterator
+from pathlib import Path
 from typing import Any
 
 from ansible.utils.color import ANSIBLE_COLOR
 from ansible.utils.display import Display
 
+from ..module_utils.linux.files import write_json
 from ..plugin_utils.ansible_adapter.twin_action import TwinAction
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.records.origins import write_origins
 from ..plugin_utils.twin import unfinished
-from ..plugin_utils.twin.failure import explain_failure
+from ..plugin_utils.twin.deployed_state import PLAYBOOK_TIME
+from ..plugin_utils.twin.failure import FAILURE_FILE, explain_failure, with_reason
 from ..plugin_utils.twin.inputs import stored
 from ..plugin_utils.twin.kernel_limits import settings_without_effect
 from ..plugin_utils.twin.playbooks import Deployment, PlaybookResult
@@ -49,6 +52,7 @@ class ActionModule(TwinAction):
                 reports = self._show_failed_units(deployment, result, began_s, show)
                 return self._failure(result, reports, undone)
         write_origins(self.paths.home, result.origins)
+        write_json(self.paths.home / PLAYBOOK_TIME, round(time.monotonic() - began_s, 1))
         if undone and (warning := unfinished.warning_after_success(undone)):
             Display().warning(warning)
         return {"changed": True, "blocked": result.blocked}
@@ -56,6 +60,8 @@ class ActionModule(TwinAction):
     def _failure(
         self, result: PlaybookResult, reports: dict[str, HostReport], undone: unfinished.Unfinished | None
     ) -> dict[str, Any]:
+        if FAILURE_FILE in self.variables:
+            write_json(Path(self.variables[FAILURE_FILE]), with_reason(result, self.lab.folder))
         log = self.paths.home / LOG
         if self.paths != self.original:  # the copy is about to be removed
             kept = self.original.home / f"copy-{LOG}"

@@ -10,6 +10,7 @@ from typing import Any, ClassVar
 from ansible.utils.display import Display
 
 from ..module_utils.lab.command import LabError
+from ..plugin_utils.ansible_adapter.campaign_lock import await_campaigns
 from ..plugin_utils.ansible_adapter.connections import connected
 from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
 from ..plugin_utils.ansible_adapter.main_process import interrupted
@@ -21,6 +22,7 @@ from ..plugin_utils.engine.admission import Admission, refuse_living
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.printable import printable
 from ..plugin_utils.inputs.validation import InputError
+from ..plugin_utils.twin import wear
 from ..plugin_utils.twin.kept import collection_checksums
 from ..plugin_utils.twin.restoring import NOT_HEALTHY, UNFINISHED, Restorer
 from ..plugin_utils.twin.running import ask_all
@@ -30,16 +32,24 @@ class ActionModule(TwinAction):
     """Keep the deployed state of a twin, or return to it."""
 
     ARGUMENTS: ClassVar = {
-        "state": {"type": "str", "required": True, "choices": ["started", "kept", "restored", "healthy"]}
+        "state": {
+            "type": "str",
+            "required": True,
+            "choices": ["due", "started", "kept", "restored", "healthy"],
+        }
     }
 
     def carry_out(self) -> dict[str, Any]:
         state = self.options["state"]
+        if state == "due":
+            return {"changed": False, "is_due": wear.is_reset_due(self.paths)}
         if state == "restored" and self.variables.get("ansible_limit"):
             raise InputError(["--limit: given for a twin; allowed: none, as all its hosts go back together"])
         has_nothing_to_do = state == "started" and not (self.paths.home / UNFINISHED).exists()
         if self._task.check_mode or has_nothing_to_do:
             return {"changed": state in ("kept", "restored"), "needs_playbooks": False}
+        if state == "restored":
+            await_campaigns(self.variables, Display().display, interrupted)
         cluster = loaded_cluster().view(self.variables)
         provide_values(self.variables)
         with connected(self, self.variables, [*cluster.nodes, *cluster.observers]) as hosts:
@@ -53,6 +63,7 @@ class ActionModule(TwinAction):
                 return self._restore(restorer)
             if problem := restorer.await_health(interrupted):
                 return {"failed": True, "msg": problem, "testbed_exit": int(ExitStatus.CLUSTER_NOT_HEALTHY)}
+            wear.note_repair(self.paths)
             return {"changed": False}
 
     def _keep(self, restorer: Restorer) -> dict[str, Any]:
@@ -65,18 +76,22 @@ class ActionModule(TwinAction):
         collections = collection_checksums(self.lab) if self.paths == self.original else None
         if problem := restorer.keep(collections):
             Display().warning(f"Every reset will run the playbooks again, as {problem}")
+        wear.note_deployed_state(self.paths)
         return {"changed": True, "seconds": round(time.monotonic() - began_s, 2)}
 
     def _restore(self, restorer: Restorer) -> dict[str, Any]:
         self._require_vacant(restorer)
         began_s = time.monotonic()
         reason = restorer.boot()
-        if not reason and (lack := restorer.await_deployed(interrupted)):
-            reason = f"{NOT_HEALTHY}: {lack.words}"
+        if not reason:
+            restorer.start_units()
+            if lack := restorer.await_deployed(interrupted):
+                reason = f"{NOT_HEALTHY}: {lack.words}"
         if reason:
             Display().display(f"Running the playbooks again, as {reason}")
         seconds = round(time.monotonic() - began_s, 2)
         if not reason:
+            wear.note_deployed_state(self.paths)
             Display().display(f"{seconds:6.1f} s  Return to the deployed state")
         return {"changed": True, "needs_playbooks": bool(reason), "seconds": seconds}
 

@@ -14,6 +14,8 @@ FAILOVER, RESTART = "failover", "restart"
 ACTS, BEFORE_POWER_CUT, BEFORE_RESTART = "acts", "before a power cut", "before a restart"
 ROUND, BOOTS, ISOLATES, COLD = "round", "boots", "isolates", "cold"
 REDEPLOYS = "redeploys"
+CRASHES = "crashes"
+PAUSES = "pauses"
 FROM_PEERS = "from peers"
 LISTS_CALLS = "lists calls"
 AT_A_CALL = "at a call"
@@ -91,6 +93,7 @@ class Cell(Variant):
     - `is_mild`: attached hosts allow it without a request.
     - `part`: what it also does in the cells with several faults: it hits each host in a `ROUND`, or it
       `BOOTS` a host while another one `ISOLATES` that; with `COLD`, all hosts start at once.
+      A grid begins with the variants that have `BOOTS`, `CRASHES` or `PAUSES`.
       One that cuts a host `FROM_PEERS` has a cell only for the units whose hosts are connected to each other.
       One that `REDEPLOYS` runs the playbooks of a twin, alone and after other faults.
       One that acts `AT_A_CALL` has a row for each call that has occurred under the one that `LISTS_CALLS`.

@@ -15,13 +15,14 @@ description:
 options:
   state:
     description:
+      - V(due) only returns whether a grid or a search has ended without its last reset.
       - V(started) starts the units that an interrupted restore has left out.
       - V(kept) makes the present state the deployed one.
       - V(restored) returns to it.
       - V(healthy) waits for the site after its playbooks have run again.
     type: str
     required: true
-    choices: [started, kept, restored, healthy]
+    choices: [due, started, kept, restored, healthy]
 """
 
 EXAMPLES = r"""
@@ -32,6 +33,10 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+is_due:
+  description: Whether the twin needs a reset before it is used again.
+  returned: with O(state=due)
+  type: bool
 needs_playbooks:
   description: Whether the restore was impossible, or not enough.
   returned: with O(state=restored)

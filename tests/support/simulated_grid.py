@@ -15,6 +15,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.plan_words import plan_words
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.promised_faults import judges_outage
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.stages.boots import TwinFacts
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
 from ansible_collections.foundation.testbed.tests.support.outcomes import flat_outcome
@@ -33,7 +34,10 @@ def plan_of(job):
 
 
 class Simulation:
-    """Stands in for the labs. `outage_s` gives what a job's last fault costs, from its plan in words."""
+    """Stands in for the labs. `outage_s` gives what a job's last fault costs, from its plan in words.
+
+    With `boot`, which gives the result of such a job, the site is a twin that begins with a boot.
+    """
 
     def __init__(self, space, outage_s=lambda _words, _job: 0.0, changed=lambda _words, _job: {}, **settings):
         self.space = space
@@ -51,7 +55,9 @@ class Simulation:
         self.summary.run = self.folder.name
         self.folder.mkdir(parents=True, exist_ok=True)
         self.live = mock.Mock(redraws=False)
-        GridRun(space, self.summary, self.folder, self.live, self.labs, self.labs > 1).run(
+        self.boot = settings.get("boot")
+        twin = TwinFacts(has_copies=False, is_current=True, playbook_s=300) if self.boot else None
+        GridRun(space, self.summary, self.folder, self.live, self.labs, self.labs > 1, twin).run(
             self, self.is_interrupted
         )
 
@@ -72,6 +78,8 @@ class Simulation:
             work.record(job, self.outcome(job), None)
 
     def outcome(self, job):
+        if job.only_boots:
+            return flat_outcome(boot=self.boot(job))
         plan = plan_of(job)
         said = plan_words(plan, self.space)
         cost = FaultCost()

@@ -11,8 +11,8 @@ from ..checks import tiers
 from ..linux import socket_activation
 from ..load import client_variables
 from ..packets.addresses import announced_addresses
+from . import boot_facts, load_tries, lock, site_look, site_start, site_survey, unit_facts
 from . import heal as healing
-from . import load_tries, lock, site_look, site_start, site_survey, unit_facts
 from . import preflight as checks
 from .enrolment import require_own_host
 from .problems import TaskFailed
@@ -35,6 +35,11 @@ def wake_units(check: bool, units: list[str]) -> Answer:
 def describe(check: bool, units: list[str], files: list[str], words: list[str]) -> Answer:
     """Report what may explain a failure on this host."""
     return unit_facts.describe(units, files, words)
+
+
+def after_boot(check: bool, units: list[str]) -> Answer:
+    """Report what may explain why units are down after this host's boot."""
+    return boot_facts.describe_boot(units)
 
 
 def addresses(check: bool) -> Answer:

@@ -43,7 +43,7 @@ from .ledger import AFTER_LOAD, ASKED_AGAIN
 from .port_probes import probe_ports, served_names
 from .problems import TaskFailed
 from .recover import ledger_of, read_program
-from .site_tasks import addresses, describe, look, start_site, survey, try_load, wake_units
+from .site_tasks import addresses, after_boot, describe, look, start_site, survey, try_load, wake_units
 from .states import holds
 from .store_tasks import create_place, read_back, remove_places
 from .unit import start_unit
@@ -404,7 +404,18 @@ def collected(check: bool, run: str) -> Answer:
 
 AD_HOC = (fault, fault_info, ledger)
 OF_A_CAMPAIGN = (objection, vacant, reset, sync_if_stopped, mark_second_wait, resume_load)
-OF_A_TWIN = (addresses, survey, wake_units, describe, start_site, try_load, look, probe_ports, served_names)
+OF_A_TWIN = (
+    addresses,
+    survey,
+    wake_units,
+    describe,
+    after_boot,
+    start_site,
+    try_load,
+    look,
+    probe_ports,
+    served_names,
+)
 OF_A_RUN = (
     keep_variables, preflight, update, stage, arm, progress, end_load, ask_state, acknowledged, ask_checks,
     recovery_steps, collect, fetch, collected, create_place, read_back, remove_places,

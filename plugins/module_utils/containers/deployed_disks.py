@@ -66,13 +66,21 @@ class DeployedDisks:
 
     def restore(self, limits: Mapping[str, Limits]) -> None:
         """Boot all hosts from their copies, and wait until they answer ssh; raises LabError or OSError."""
+        self._boot(limits, from_copies=True)
+
+    def reboot(self, limits: Mapping[str, Limits]) -> None:
+        """Cut the power of all hosts, and boot them with what they have written; raises the same errors."""
+        self._boot(limits, from_copies=False)
+
+    def _boot(self, limits: Mapping[str, Limits], from_copies: bool) -> None:
         with locked(self._lab.paths):
             if not (self.exist() and SiteNetwork(self._lab.paths).exists()):
                 raise LabError("the lab is not up; run `testbed up`")
             made_from = {node.name: node.made_from() or {} for node in self._nodes}
             _on_each(self._nodes, lambda node: node.kill(KILL_S))
-            for node in self._nodes:
-                DeployedDisk(node.paths).mark()
+            if from_copies:
+                for node in self._nodes:
+                    DeployedDisk(node.paths).mark()
             _on_each(self._nodes, lambda node: node.mount(made_from[node.name]["images"]))
             for node in self._nodes:
                 node.start(limits[node.name])

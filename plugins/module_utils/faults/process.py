@@ -17,7 +17,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, Callable, ClassVar, Optional
 
 from ..fault import UNIT, Context, Fault, Row, Targets
-from ..fault_variant import FAILOVER, OFTEN, RESTART, Cell, Variant
+from ..fault_variant import CRASHES, FAILOVER, OFTEN, PAUSES, RESTART, Cell, Variant
 from ..linux import processes, service_units, unit_exits
 from ..linux.managed_units import managed_units
 from ..linux.processes import Process
@@ -118,7 +118,7 @@ class ProcessFault(Fault):
     cells: ClassVar[Sequence[Cell]] = (
         Cell(
             "crashed", "{nodes} crashed", [{"action": "kill"}], hidden_by=[UNIT], is_promised=True,
-            title="crashed", place=1, hits_unit=True, is_mild=True, is_needed=True,
+            title="crashed", place=1, hits_unit=True, is_mild=True, is_needed=True, part=[CRASHES],
             meaning="its processes get SIGKILL, and may be restarted",
         ),
         Cell(
@@ -128,7 +128,7 @@ class ProcessFault(Fault):
         ),
         Cell(
             "paused", "{nodes} paused", [{"action": "pause"}], hidden_by=[UNIT], is_promised=True,
-            title="paused", place=3, hits_unit=True, is_mild=True, is_needed=True,
+            title="paused", place=3, hits_unit=True, is_mild=True, is_needed=True, part=[PAUSES],
             meaning="its processes hang: they exist, but do nothing",
         ),
         Cell(

@@ -21,7 +21,6 @@ from ...module_utils.containers.controller_group import beside_labs
 from ...module_utils.containers.copies import MOST_LABS
 from ...module_utils.containers.kernel_limits import labs_that_fit
 from ...module_utils.containers.node import Node
-from ...module_utils.lab.command import wait_until
 from ...module_utils.mistake import Mistake, mistakes_in
 from ...module_utils.values import whole
 from ...module_utils.words import counted
@@ -39,20 +38,20 @@ from ..campaign.room import (
     labs_on_processors,
     resident_bytes,
 )
-from ..campaign.turns import try_to_lock
 from ..campaign.twin_reset import SharedBoots
 from ..inputs.exit_status import ExitStatus
 from ..inputs.validation import InputError
 from ..records import run_folder
+from ..twin.deployed_state import DeployedState
 from . import main_process
 from .campaign_lab import can_boot_copies, opened_lab
+from .campaign_lock import CampaignIsRunning, campaign_lock
 from .erasing import confirm_erasing
 from .loaded_cluster import loaded_cluster
 from .provider_faults import lab_of
 from .site_values import hide_secrets, provide_values
 
 GALLERY = Path(__file__).resolve().parents[3] / "gallery"
-CLEANING_UP_S = 90.0
 SHARED_ARGUMENTS = {
     "labs": {"type": "str"},
     "runs_dir": {"type": "path", "required": True},
@@ -64,6 +63,8 @@ class CampaignAction(ActionBase):  # type: ignore[misc]
     """Connects a campaign to the inventory and the terminal."""
 
     ARGUMENTS: ClassVar[Mapping[str, Any]]
+    BEGINS_WITH_BOOT: ClassVar[bool] = False
+    """Whether its work boots a twin in a job of its own, so that the first episode needs no reset."""
 
     def run(self, tmp: None = None, task_vars: Any = None) -> dict[str, Any]:
         """Check the arguments, and carry out the task."""
@@ -83,6 +84,9 @@ class CampaignAction(ActionBase):  # type: ignore[misc]
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
         except LabUnusable as error:
             return {**result, "failed": True, "msg": error.reason, "testbed_exit": int(error.status)}
+        except CampaignIsRunning as error:
+            status = int(ExitStatus.TESTBED_FAILED)
+            return {**result, "failed": True, "msg": str(error), "testbed_exit": status}
 
     def _warn_about_filled_urls(self) -> None:
         """Show the warnings that the inventory plugin could not, as it lacks the values of variables."""
@@ -134,29 +138,16 @@ class CampaignAction(ActionBase):  # type: ignore[misc]
         open_lab = partial(opened_lab, self, self.variables, folder, scenario)
         has_containers = "container" in self.cluster.provider.values()
         share = beside_labs() if has_containers else contextlib.nullcontext()
+        lock = campaign_lock(self.variables, self.live.say, self.interrupted)
         try:
-            with self._alone(), share, Labs(open_lab, scenario, self.room, self.live.say) as labs:
+            with lock, share, Labs(open_lab, scenario, self.room, self.live.say, self.live.show) as labs:
                 yield labs
-                self.live.clear()
-        except (InputError, LabUnusable):
+            self.live.clear()
+        except (InputError, LabUnusable, CampaignIsRunning):
             if {path.name for path in folder.iterdir()} <= {RUNNING}:
                 shutil.rmtree(folder)
             raise
         shutil.rmtree(folder / RUNNING, ignore_errors=True)
-
-    @contextlib.contextmanager
-    def _alone(self) -> Iterator[None]:
-        """Lock the inventory against other campaigns, until the process of every lab has ended."""
-        source = os.open(self.variables["ansible_inventory_sources"][0], os.O_RDONLY)
-        try:
-            if not try_to_lock(source):
-                self.live.say("Waiting for another campaign on this cluster, which may be cleaning up.")
-                wait_until(lambda: self.interrupted() or try_to_lock(source), CLEANING_UP_S)
-            if not try_to_lock(source):
-                raise LabUnusable("Another campaign is running on this cluster.", ExitStatus.TESTBED_FAILED)
-            yield
-        finally:
-            os.close(source)
 
     def _find_room(self) -> Room:
         """Return what decides the number of labs; raises InputError."""
@@ -179,7 +170,15 @@ class CampaignAction(ActionBase):  # type: ignore[misc]
         in_memory = labs_in_memory(limit_bytes, used_bytes)
         on_processors = labs_on_processors(len(names), processors, TWIN_HOSTS_PER_CPU)
         most = self._within_kernel_limits(given or min(in_memory, on_processors), len(names))
-        return TwinRoom(most, most_deployed, is_given=bool(given))
+        boots_at_once = self.BEGINS_WITH_BOOT and self.is_deployed
+        return TwinRoom(most, most_deployed, is_given=bool(given), boots_at_once=boots_at_once)
+
+    @property
+    def is_deployed(self) -> bool:
+        """Whether the cluster is a twin whose deployed state is that of the present repository."""
+        twin = loaded_cluster().twin
+        state = DeployedState.read(lab_of(self.cluster.testbed_id, self.variables).home) if twin else None
+        return bool(twin and state and state.checksum == twin.checksum)
 
     def _within_kernel_limits(self, labs: int, hosts: int) -> int:
         """Return as many of some labs as the limits that they share allow, and say if that is fewer."""

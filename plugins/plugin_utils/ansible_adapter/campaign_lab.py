@@ -12,6 +12,7 @@ import os
 import shlex
 import subprocess
 import sys
+import tempfile
 import time
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
@@ -20,7 +21,6 @@ from typing import Any
 
 from ansible import context
 from ansible.inventory.manager import InventoryManager
-from ansible.utils.display import Display
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
@@ -32,8 +32,9 @@ from ...module_utils.containers.twin_state import TwinState
 from ...module_utils.lab.command import LabError
 from ...module_utils.lab.lock import locked
 from ...module_utils.lab.paths import LabPaths
-from ..campaign.activity import RUNNING, deploying
-from ..campaign.episode import CopyLeft, Lab, LabUnusable
+from ...module_utils.linux.files import read_json
+from ..campaign.activity import RUNNING, marking
+from ..campaign.episode import CopyLeft, DeploymentFailed, Lab, LabUnusable
 from ..campaign.job import ScenarioData
 from ..campaign.recovery_guard import RecoveryGuard
 from ..campaign.turns import taking_turn
@@ -44,14 +45,16 @@ from ..engine.session import EXIT_S
 from ..engine.user import User
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
+from ..inputs.secrets import text_without_secrets
 from ..inputs.validation import parse_model
 from ..records.origins import read_origins
 from ..scenario.scenario import Scenario
-from ..strategy.outcome import REDEPLOYED
 from ..suites.suite import OVERHEAD_S, child_arguments
 from ..system.placed_commands import PlacedCommands
 from ..system.system_options import role_variables
 from ..system.systems import read_system
+from ..twin import wear
+from ..twin.failure import FAILURE_FILE
 from . import main_process
 from .compiling import shared_state
 from .connections import connected
@@ -89,7 +92,10 @@ def opened_lab(
 ) -> Iterator[Lab]:
     """Yield the lab of this number; call this in a process of its own. Raises LabUnusable."""
     log = folder / f"lab-{number}.log"
-    play = partial(_play, log, user.interrupted if number > 1 else lambda: False)
+    parent = os.getppid()
+    # Whatever an interrupt leaves of a deployment goes with a copy, or with the next reset of a twin.
+    may_interrupt = number > 1 or action.cluster.restores
+    play = partial(_play, log, user.interrupted if may_interrupt else lambda: False)
     running = folder / RUNNING
     with contextlib.ExitStack() as stack:
         has_booted = False
@@ -120,15 +126,19 @@ def opened_lab(
             lab.twin.is_copy = lab.is_copy
             lab.twin.has_just_booted = has_booted
             lab.twin.is_just_deployed = lab.is_copy and not has_booted
-            if has_booted:
-                restorer.start_units()
+            if not lab.is_copy:
+                lab.on_use = partial(wear.note_campaign, original)
+                may_skip_reset = action.BEGINS_WITH_BOOT and can_boot_copies(original, cluster)
+                if may_skip_reset and restorer.is_current():
+                    lab.twin.is_just_deployed = wear.is_untouched(original, cluster.nodes)
         if cluster.terms:
             lab.guard = RecoveryGuard(cluster, hosts, user.interrupted)
         yield lab
-        if number == 1:
+        if number == 1 and lab.twin:
+            if lab.restore_twin(lab.twin, lambda: main_process.interrupted() or os.getppid() != parent):
+                wear.note_deployed_state(original)
+        elif number == 1:
             lab.restore()
-            if lab.twin and lab.twin.why_redeployed:
-                Display().display(f"{REDEPLOYED} at the end, as {lab.twin.why_redeployed}")
 
 
 def can_boot_copies(original: LabPaths, cluster: ClusterView) -> bool:
@@ -138,7 +148,7 @@ def can_boot_copies(original: LabPaths, cluster: ClusterView) -> bool:
 
 def _boot_copy(original: LabPaths, variables: Variables, log: Path, user: User) -> None:
     """Boot a copy from the deployed disks of a twin; raises LabUnusable."""
-    with deploying(log), taking_turn(log.parent / RUNNING, user.interrupted) as has_turn:
+    with marking(log, "booting"), taking_turn(log.parent / RUNNING, user.interrupted) as has_turn:
         if not has_turn:
             raise LabUnusable(INTERRUPTED)
         try:
@@ -207,22 +217,35 @@ def _play(
     log: Path, interrupted: Callable[[], bool], playbook: str, variables: Variables | None = None
 ) -> None:
     """Run a playbook with the options of this one; raises LabUnusable."""
+    with tempfile.TemporaryDirectory() as folder:  # only root can read it
+        failure_file = Path(folder, "failure.json")
+        own = {**(variables or {}), FAILURE_FILE: str(failure_file)}
+        status = _run_playbook(log, interrupted, playbook, own)
+        failure = read_json(failure_file)
+    if status and not interrupted():
+        # The lab's next playbook would replace or remove its log.
+        kept = log.rename(log.with_stem(f"{log.stem}-failed-{time.strftime('%H%M%S')}"))
+        reason = printable(text_without_secrets(failure), 600) if failure else f"{playbook}.yml failed."
+        raise DeploymentFailed(f"{reason} See {os.path.relpath(kept)}", ExitStatus.TESTBED_FAILED)
+    log.unlink()
+    if status:
+        raise LabUnusable(INTERRUPTED)
+
+
+def _run_playbook(log: Path, interrupted: Callable[[], bool], playbook: str, variables: Variables) -> int:
+    """Return the exit status of a playbook."""
     arguments = child_arguments(
-        sys.argv, context.CLIARGS["args"], f"foundation.testbed.{playbook}", variables or {}
+        sys.argv, context.CLIARGS["args"], f"foundation.testbed.{playbook}", variables
     )
     with (
-        deploying(log),
+        marking(log, "deploying"),
         log.open("w", encoding="utf-8") as output,
         subprocess.Popen(
             [sys.executable, *arguments], stdin=subprocess.DEVNULL, stdout=output, stderr=output
         ) as child,
     ):
         _await_end(child, interrupted)
-    if child.returncode and not interrupted():
-        raise LabUnusable(f"{playbook}.yml failed; see {os.path.relpath(log)}", ExitStatus.TESTBED_FAILED)
-    log.unlink()
-    if child.returncode:
-        raise LabUnusable(INTERRUPTED)
+    return child.returncode
 
 
 def _await_end(child: subprocess.Popen[bytes], interrupted: Callable[[], bool]) -> None:

@@ -16,11 +16,13 @@ from ..strategy.episode_scenario import scenario_of
 from ..strategy.fault_plan import FaultPlan
 from ..strategy.space import Space
 from ..system.systems import read_system
+from ..twin import wear
 from ..twin.deployed_state import DeployedState
 from .campaign_action import CampaignAction
 from .loaded_cluster import loaded_cluster
 from .provider_faults import lab_of
 
+RESET_IS_DUE = "The twin was not reset at the end. The next `testbed up`, `run` or `grid` does that first."
 SEARCHING_ARGUMENTS = {
     "seed": {"type": "str"},
     "shard": {"type": "str", "default": "1/1"},
@@ -61,5 +63,8 @@ class SearchingAction(CampaignAction):
             work_in(folder).run(labs, self.interrupted)
         from ..campaign import publish  # a large import would slow down every fork
 
-        publish.report_episodes(folder, summary)
+        if self.cluster.restores and wear.is_reset_due(lab_of(self.cluster.testbed_id, self.variables)):
+            self.live.say(RESET_IS_DUE)
+        publish.report_episodes(folder, summary, self.user.interrupted, self.live.show)
+        self.live.clear()
         return publish.publish(summary, folder, Path(self.options["findings_dir"]), self.live.say)

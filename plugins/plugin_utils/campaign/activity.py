@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Iterator, Mapping
 from pathlib import Path
+from typing import NamedTuple
 
 from ..engine.watching import Progress
 from ..records.run_state import RunState
@@ -17,25 +18,47 @@ STEPS = {"preflight": "starting", "stage": "starting", "run": "running", "collec
 
 
 @contextlib.contextmanager
-def deploying(log: Path) -> Iterator[None]:
-    """Mark the time in which a playbook writes a lab's log."""
+def marking(log: Path, step: str) -> Iterator[None]:
+    """Mark a step outside any episode, such as `deploying`, of the lab that has this log."""
     (mark := log.parent / RUNNING / log.stem).parent.mkdir(exist_ok=True)
-    mark.touch()
+    mark.write_text(step, encoding="ascii")
     try:
         yield
     finally:
         mark.unlink(missing_ok=True)
 
 
+class LabActivity(NamedTuple):
+    """The `step` of one lab, and the episode that it works on, if any."""
+
+    number: str
+    step: str
+    episode: str = ""
+    run: Path | None = None
+
+
+def lab_activities(folder: Path) -> list[LabActivity]:
+    """Return what each lab did last. The folder of an episode stays until the next one begins."""
+    activities = {}
+    for run in folder.glob(f"{RUNNING}/*/*"):
+        with contextlib.suppress(OSError, ValueError):  # its episode has just ended
+            state = RunState.read(run)
+            step = STEPS.get(state.steps[-1].name, "starting")
+            activities[run.parent.name] = LabActivity(run.parent.name, step, state.scenario, run)
+    for mark in folder.glob(f"{RUNNING}/lab-*"):
+        number = mark.name.removeprefix("lab-")
+        with contextlib.suppress(OSError):
+            activities[number] = LabActivity(number, mark.read_text(encoding="ascii") or "starting")
+    return sorted(activities.values(), key=lambda own: (len(own.number), own.number))
+
+
 def activity(folder: Path, doing: Mapping[str, str]) -> Iterator[str]:
     """Yield a line for each busy lab, and one with its services; `doing` has each episode in words."""
-    marked = sorted(path.name.removeprefix("lab-") for path in folder.glob(f"{RUNNING}/lab-*"))
-    yield from (f"lab {number} deploying" for number in marked)
-    with contextlib.suppress(OSError, ValueError):  # an episode has just ended
-        for run in sorted(folder.glob(f"{RUNNING}/*/*")):
-            state = RunState.read(run)
-            if state.scenario in doing and run.parent.name not in marked:
-                step = STEPS.get(state.steps[-1].name, "starting")
-                yield f"lab {run.parent.name} {step}, {doing[state.scenario]}"
-                if step == "running" and (health := Progress(run).health()):
+    for lab in lab_activities(folder):
+        if lab.run is None:
+            yield f"lab {lab.number} {lab.step}"
+        elif lab.episode in doing:
+            yield f"lab {lab.number} {lab.step}, {doing[lab.episode]}"
+            with contextlib.suppress(OSError, ValueError):
+                if lab.step == "running" and (health := Progress(lab.run).health()):
                     yield "  " + ", ".join(f"{node} {word}" for node, word in health.items())

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from ..diagnosis.diagnosis import Remedy, TriedFix
+from ..diagnosis.diagnosis import Diagnosis, Remedy, TriedFix
 from ..diagnosis.remedies.packages import review_by_name
 from ..diagnosis.remedies.tasks import file_name, remedy_words, warnings_of
 from ..manual import MISTAKES_GUIDE
@@ -62,16 +62,21 @@ def diagnosis_rows(finding: Certificate, folder: str) -> Iterator[Row]:
     if finding.diagnosis is None:
         return
     diagnosis = review_by_name(finding.diagnosis)
-    yield from _labelled("why", diagnosis.why)
-    if diagnosis.log:
-        yield "log", diagnosis.log
-    yield from _labelled("where", diagnosis.where)
+    yield from explaining_rows(diagnosis)
     if finding.fix and diagnosis.remedy:
         yield from _fix_rows(finding.fix, diagnosis.remedy, folder)
     if diagnosis.objection:
         yield "no fix", diagnosis.objection
     if diagnosis.topic and not offered_remedy(finding):
         yield "fixes", f"{MISTAKES_GUIDE}#{diagnosis.topic.value}"
+
+
+def explaining_rows(diagnosis: Diagnosis) -> Iterator[Row]:
+    """Yield why something has failed, and where that is set."""
+    yield from _labelled("why", diagnosis.why)
+    if diagnosis.log:
+        yield "log", diagnosis.log
+    yield from _labelled("where", diagnosis.where)
 
 
 def _fix_rows(fix: TriedFix, remedy: Remedy, folder: str) -> Iterator[Row]:

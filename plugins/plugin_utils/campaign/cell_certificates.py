@@ -6,7 +6,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..records.judgement import COLD_START
 from ..strategy.findings.cause import cause_of
 from ..strategy.findings.statistics import Tally
 from ..strategy.grid.cell_progress import cell_records_name
@@ -14,6 +13,7 @@ from ..strategy.grid.grid_results import GridResults
 from ..strategy.grid_campaign import GridCampaign
 from ..strategy.plan_words import fault_words, has_length
 from ..strategy.stages.cell_findings import CellFinding
+from .boot_findings import boot_certificates
 from .grid_tables import cell_name
 from .summary import Certificate, CertifiedFault
 
@@ -29,28 +29,7 @@ def cell_certificates(campaign: GridCampaign, grid: GridResults) -> Iterator[Cer
 
     for finding in sorted(campaign.cell_findings.findings, key=place_of):
         yield _of_cell(finding, campaign, grid)
-    cold_starts = campaign.space.cold_starts
-    shown_only_by_resets = [cell for cell in grid.cells if cell.has_failed and not cell.records]
-    for cell in shown_only_by_resets:
-        yield Certificate(
-            kind=COLD_START,
-            sentence=cold_starts.sentence,
-            headline=cold_starts.sentence,
-            first_s=cold_starts.first_s,
-            seen=cold_starts.failed,
-            cause=(),
-            cells=[cell_name(cell.id)],
-            retried=Tally(),
-            rate=Tally(),
-            drawn_faults=0,
-            faults=[],
-            is_shrunk=True,
-            is_complete=True,
-            duration_s=1.0,
-            default_timers=None,
-            stretch=1.0,
-            records="",
-        )
+    yield from boot_certificates(campaign, grid)
 
 
 def _of_cell(finding: CellFinding, campaign: GridCampaign, grid: GridResults) -> Certificate:

@@ -58,6 +58,7 @@ from ..strategy.outcome import UNHEALTHY, Outcome
 from ..strategy.outcome_verdict import outcome_of, unstarted
 from ..twin.aiming import UnknownRole, aimed_cluster, needs_aiming
 from ..users_ansible.outcome import Playbook
+from .boot_check import explain_boot
 from .chain import Chain, can_be_chained, extended
 from .diagnosing import diagnoses_of
 from .earlier_keys import sample
@@ -67,6 +68,7 @@ from .twin_reset import TwinReset
 
 REMEDY_S = 300.0
 NO_REMEDY = "fix not applied"
+NO_BOOT = "boot not seen"
 
 
 class LabUnusable(Exception):
@@ -75,6 +77,10 @@ class LabUnusable(Exception):
     def __init__(self, reason: str, status: ExitStatus = ExitStatus.VERDICT_UNKNOWN):
         super().__init__(reason, status)
         self.reason, self.status = reason, status
+
+
+class DeploymentFailed(LabUnusable):
+    """A playbook has failed in a lab. Other labs may go on."""
 
 
 class CopyLeft(LabUnusable):
@@ -123,6 +129,8 @@ class Lab:
     is_copy: bool = False
     origins: Callable[[], Sequence[Origin]] = tuple
     """Returns what the tasks of a twin's playbooks have done."""
+    on_use: Callable[[], None] = lambda: None
+    """Is called before each episode."""
     _site_map: SiteMap | None = None
     _last: Run | None = None
     _is_outdated: bool = False
@@ -157,11 +165,14 @@ class Lab:
         """Return the outcome of an episode, and its records until the next one; raises LabUnusable."""
         if job.remedy and not self.is_copy:
             raise LabUnusable("A fix is tried only in a copy.", ExitStatus.TESTBED_FAILED)
+        self.on_use()
         self._site_map = job.site_map
         self.state = self.state.model_copy(update=job.options.model_dump())
         if self.guard and (objection := self.guard.objection()):
             reason = f"The attached site is not healthy, so it gets no further fault: {objection}"
             raise LabUnusable(printable(reason, 1000), ExitStatus.CLUSTER_NOT_HEALTHY)
+        if self.twin and job.only_boots:
+            return self._boot(self.twin, job)
         outcome, folder = self._run(job)
         if self.twin:
             if self.twin.is_only_restored and self._was_not_ready():  # the playbooks may still repair it
@@ -169,6 +180,24 @@ class Lab:
                 outcome, folder = self._run(job)
             self.twin.complete(outcome)
         return outcome, folder
+
+    def _boot(self, twin: TwinReset, job: Job) -> tuple[Outcome, Path]:
+        """Boot all hosts, with the job's remedy if it has one, and explain what does not come back."""
+        run = self._create(job.name, job.scenario)
+        self._chain = None
+        self._reset(run, erase=False)
+        change = partial(self._apply, job.remedy, run) if job.remedy else None
+        try:
+            lacks = twin.boot_unaided(change)
+        except (LabError, OSError) as error:
+            lacks = self._not_restored(error)
+        if isinstance(lacks, str):
+            return Outcome(void=NO_BOOT, reason=printable(lacks, 300)), run.folder
+        outcome = Outcome()
+        outcome.site.boot = explain_boot(lacks, run, self.hosts, self.origins())
+        if outcome.site.boot.may_need_playbooks:
+            twin.boots.note_broken_unit()
+        return outcome, run.folder
 
     def _was_not_ready(self) -> bool:
         """Return whether the last episode was refused for its system's health, or for a named check."""
@@ -284,13 +313,22 @@ class Lab:
     def restore(self) -> None:
         """Leave the system as `testbed up` would: without the options and the damage of the last episode."""
         if self._last:
-            if self.twin:
-                self.twin.is_last = True
             problems = self._reset(self._last)
             if self._last.plan.role_variables:
                 self.deploy(self._last.plan.scenario.system, {})
             if problems:
                 raise LabUnusable(f"{problems[0]}; run `testbed heal`, then `testbed reset`")
+
+    def restore_twin(self, twin: TwinReset, interrupted: Callable[[], bool]) -> bool:
+        """Return the twin to its deployed state if that is quick; returns whether it is in that state."""
+        if self._last is None or interrupted():
+            return False
+        has_options = bool(self._last.plan.role_variables)
+        self._reset(self._last, erase=False)
+        try:
+            return twin.reset_at_end(interrupted) and not has_options
+        except (LabError, OSError) as error:
+            raise LabUnusable(self._not_restored(error)) from None
 
     def _deploy_and_reset(self, run: Run) -> list[str]:
         self._is_outdated = False
@@ -310,10 +348,14 @@ class Lab:
         try:  # this also helps a host that has not answered
             return self.twin.reset(run.plan.scenario.system, run.plan.role_variables)
         except (LabError, OSError) as error:
-            problem = f"The deployed state was not restored: {printable(error)}"
-            if self.is_copy:  # a new copy is as quick as another try
-                raise LabUnusable(problem, ExitStatus.TESTBED_FAILED) from None
-            return [problem]
+            return [self._not_restored(error)]
+
+    def _not_restored(self, error: Exception) -> str:
+        """Return why a boot has failed. A copy raises LabUnusable, as a new one is just as quick."""
+        problem = f"The deployed state was not restored: {printable(error)}"
+        if self.is_copy:
+            raise LabUnusable(problem, ExitStatus.TESTBED_FAILED) from None
+        return problem
 
     def _create(self, name: str, scenario: ScenarioData) -> Run:
         """Replace the last episode's folder with that of a new one."""

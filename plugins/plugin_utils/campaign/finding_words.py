@@ -8,9 +8,10 @@ import shlex
 from collections.abc import Iterator, Sequence
 
 from ...module_utils.words import counted, listed
+from ..diagnosis.diagnosis import Diagnosis
 from ..report.words import took
 from ..strategy.findings.statistics import Tally
-from .cause_words import Row, diagnosis_rows, problem_title, worst_first
+from .cause_words import Row, diagnosis_rows, explaining_rows, problem_title, worst_first
 from .summary import RECORDS, Certificate, CertifiedFault, Summary
 
 SHOWN_CELLS = 5
@@ -52,7 +53,7 @@ def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
         yield "kind", finding.failure.slug
     yield from (("secret", line) for line in finding.secrets)
     if not finding.records:
-        yield "run it", f"testbed reset {summary.inventory}".strip()
+        yield "run it", f"testbed grid --only 'cold start' {summary.inventory}".strip()
         return
     file = finding.file or f"{folder}/{RECORDS}/{finding.records}/scenario.yml"
     yield "run it", f"testbed run {shlex.quote(file)} {summary.inventory}".strip()
@@ -119,7 +120,11 @@ def proof_rows(finding: Certificate, summary: Summary) -> Iterator[Row]:
 def _cell_rows(finding: Certificate, summary: Summary) -> Iterator[Row]:
     """Yield how often a grid's finding came back, and its faults unless its cells name them."""
     if not finding.records:
-        yield "seen", f"in {counted(finding.seen, 'reset')}"
+        boots = finding.retried
+        if boots.runs:
+            yield "seen", f"after {boots.failed} of {counted(boots.runs, 'boot')}"
+        else:
+            yield "seen", f"in {counted(finding.seen, 'reset')}"
         return
     if finding.faults and not finding.cause:
         yield "fault", f"{plan_words(finding)}; not its cause"
@@ -151,6 +156,15 @@ def finding_text(finding: Certificate, summary: Summary, folder: str) -> str:
     lines = (f"  {label:<10}{text}" for label, text in (*found, *rows(finding, summary, folder)))
     head = f"✗ {problem_title(finding)}" if summary.is_grid else f"{finding.title}\n  {_what(finding)}"
     return "\n".join([head, *lines])
+
+
+def early_text(finding: Certificate) -> str:
+    """Return a grid's finding when it is first seen: its cause, without a proof or a fix."""
+    own = [("cell", finding.cells[0])] if finding.cells else []
+    diagnosis = finding.diagnosis or Diagnosis()
+    own += explaining_rows(diagnosis.model_copy(update={"why": diagnosis.why or [finding.sentence]}))
+    lines = (f"  {label:<10}{text}" for label, text in own)
+    return "\n".join([f"✗? {problem_title(finding)} (not yet repeated)", *lines])
 
 
 def in_order(summary: Summary) -> list[Certificate]:

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from ...module_utils.words import counted
 from ..diagnosis.diagnosis import Remedy, TriedFix
+from ..strategy.grid.boots import Missing
 from ..strategy.grid.cell_progress import MAX_VOID_RUNS, cell_records_name
 from ..strategy.grid.cell_words import cell_text
 from ..strategy.grid.columns import all_columns
@@ -24,17 +25,22 @@ from .summary import Certificate
 
 RUNS_TO_PASS = 2
 NO_COPY = "that needs a copy of the twin beside it"
+BOOT = "a boot of all hosts"
 RUN_S = 60.0
 """About how long one run keeps a lab busy, with its reset and its tasks."""
 
 
 @dataclass
 class _Trial:
-    """The runs of one `finding`'s cell with its `remedy`; each repeats the plan of the `failing` episode."""
+    """The runs of one `finding`'s cell with its `remedy`; each repeats the plan of the `failing` episode.
+
+    If that episode is a boot, the remedy only has to bring its own `part` back.
+    """
 
     finding: Certificate
     remedy: Remedy
     failing: Episode
+    part: str = ""
     passed: list[Episode] = field(default_factory=list)
     failed: list[Episode] = field(default_factory=list)
     void: list[str] = field(default_factory=list)
@@ -74,14 +80,18 @@ class FixTrials:
             if running_runs(trial) < trial.missing_runs:
                 self._jobs += 1
                 scenario = self._campaign.scenario(trial.failing)
-                return Job(f"fix-{self._jobs}", scenario, trial, remedy=trial.remedy)
+                return Job(
+                    f"fix-{self._jobs}", scenario, trial, remedy=trial.remedy, only_boots=bool(trial.part)
+                )
         return None
 
     def record(self, job: Job, outcome: Outcome, records: Path | None) -> None:
         """Count a run."""
         trial: _Trial = job.about
         episode = trial.failing.model_copy(update={"outcome": outcome})
-        if not all(self._campaign.accepting.covers(kind, episode.plan) for kind in outcome.failures):
+        if (outcome.site.boot and _missing_part(trial, episode)) or not all(
+            self._campaign.accepting.covers(kind, episode.plan) for kind in outcome.failures
+        ):
             trial.failed.append(episode)
         elif outcome.void or outcome.site.began_in_outage:
             trial.void.append(outcome.reason or "the site was already down")
@@ -95,20 +105,34 @@ class FixTrials:
 
     def complete_findings(self, obstacle: str) -> None:
         """Give each finding the result of its trial; `obstacle` says why one has not come to its end."""
-        space = self._campaign.space
         for trial in self._trials:
             cells = self._campaign.cells_of(trial.failing.plan)
-            column = all_columns()[cells[0].fault]
-            fix = TriedFix(cell=" and ".join(map(cell_name, cells)))
+            fix = TriedFix(cell=BOOT if trial.part else " and ".join(map(cell_name, cells)))
             if trial.failed:
                 fix.has_broken = True
-                fix.text = cell_text(trial.failed[0], trial.failed, column, space)
+                fix.text = self._text_of(trial, trial.failed)
             elif len(trial.passed) >= RUNS_TO_PASS:
                 fix.has_held = True
-                fix.text = cell_text(trial.passed[0], trial.passed, column, space)
+                fix.text = self._text_of(trial, trial.passed)
             else:
                 fix.obstacle = obstacle if trial.missing_runs else trial.void[-1]
             trial.finding.fix = fix
+
+    def _text_of(self, trial: _Trial, runs: list[Episode]) -> str:
+        """Return what some runs of a trial have shown, in the words of a cell."""
+        if trial.part:
+            missing = _missing_part(trial, runs[0])
+            return missing.words if missing else f"{trial.part} came back"
+        column = all_columns()[self._campaign.cells_of(trial.failing.plan)[0].fault]
+        return cell_text(runs[0], runs, column, self._campaign.space)
+
+
+def _missing_part(trial: _Trial, episode: Episode) -> Missing | None:
+    """Return what a boot still lacks of a trial's unit, such as the unit itself or one of its ports."""
+    boot = episode.outcome.site.boot
+    unit = trial.part.partition(":")[0]
+    own = (missing for missing in (boot.missing if boot else ()) if missing.part.partition(":")[0] == unit)
+    return next(own, None)
 
 
 def _trials_of(campaign: GridCampaign, findings: Sequence[Certificate]) -> Iterator[_Trial]:
@@ -119,3 +143,7 @@ def _trials_of(campaign: GridCampaign, findings: Sequence[Certificate]) -> Itera
         episode = episodes.get(finding.records)
         if remedy and finding.rate.failed and episode and campaign.cells_of(episode.plan):
             yield _Trial(finding, remedy, episode)
+        elif remedy:
+            for failure in filter(campaign.boots.is_confirmed, campaign.boots.findings):
+                if failure.missing.diagnosis == finding.diagnosis:
+                    yield _Trial(finding, remedy, failure.first, failure.missing.part)

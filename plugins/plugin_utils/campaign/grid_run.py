@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Sequence
+import textwrap
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
 from ...module_utils.words import counted
@@ -13,26 +14,30 @@ from ..report.words import took
 from ..strategy.grid.cell_id import CellId
 from ..strategy.grid.cell_progress import cell_records_name
 from ..strategy.grid.changes import mark_changes
-from ..strategy.grid.columns import all_columns
-from ..strategy.grid.grid_results import GridResults
 from ..strategy.grid_campaign import GridCampaign
 from ..strategy.outcome import Outcome
 from ..strategy.space import Space
+from ..strategy.stages.boots import TwinFacts
 from ..strategy.trial import Episode
 from . import grid_tables, journal, words
+from .activity import lab_activities
+from .boot_findings import boot_notes
 from .cell_certificates import cell_certificates
 from .certificates import simplest_of_each_cause
 from .episode import LabUnusable
+from .finding_words import early_text
 from .fix_trials import NO_COPY, FixTrials
+from .grid_pace import Pace, wall_s, work_s
 from .job import Job
 from .labs import Labs
 from .live import Live
 from .runner import Runner
-from .summary import Summary
+from .summary import MOST_ITEMS, Summary
 
 NOT_EXTENDED = (
     "An outage that lasts until its fault ends (≥) is measured in full only with `attach.long_faults`."
 )
+SLOW_RESETS = "The site does not survive a boot, so each reset runs the playbooks."
 URL_RATE = 20
 """The default of a grid. It measures an outage to 50 ms, and the load is most of what a lab costs."""
 BEGINNING_S = 60.0
@@ -54,14 +59,18 @@ class GridRun(Runner[GridCampaign]):
         live: Live,
         most_labs: int,
         tries_fixes: bool = False,
+        twin: TwinFacts | None = None,
     ):
-        super().__init__(GridCampaign(space, summary.shard), summary, folder, live)
+        super().__init__(GridCampaign(space, summary.shard, twin), summary, folder, live)
         self._most_labs = most_labs
         self._tries_fixes = tries_fixes
         self._is_finished = False
-        self._has_nothing_beside: list[str] | None = None
-        """The names of the running jobs beside which no episode was wanted."""
+        self._fruitless: set[tuple[bool, tuple[str, ...]]] = set()
+        """The offers that found no episode: whether the lab needed a reset, and the running jobs."""
         self._announced: set[CellId] = set()
+        self._said: set[object] = set()
+        """The causes of the findings and the notes that have been shown."""
+        self._pace = Pace(most_labs)
 
     def run(self, labs: Labs, interrupted: Callable[[], bool]) -> None:
         """Fill in the grid, and then try the fixes of its findings if its twin can be copied."""
@@ -92,42 +101,89 @@ class GridRun(Runner[GridCampaign]):
 
     def next_job(self, running: Sequence[Job], needs_reset: bool = False) -> Job | None:
         """Return the next run of a cell, if there is one beside those that are running."""
-        names = [job.name for job in running]
-        if names == self._has_nothing_beside:
+        offer = (needs_reset, tuple(job.name for job in running))
+        if offer in self._fruitless:
             return None
         job = self._job(running, needs_reset)
-        self._has_nothing_beside = None if job else names
+        if job is None:
+            self._fruitless.add(offer)
         return job
 
     def record(self, job: Job, outcome: Outcome, records: Path | None) -> None:
-        """Count and store an episode; without a terminal, name each cell that has just been finished."""
-        reach_before = self._summary.grid.reach
+        """Count and store an episode; show each new finding, and without a terminal each finished cell."""
+        before = self._summary.grid
+        expected_s = self._campaign.expected_s(job.about)
+        began_s = self._started_s[job.about.number]
         super().record(job, outcome, records)
-        if self._summary.grid.reach != reach_before:  # the first map is there, and no fault has come yet
-            self._live.say("\n".join(self._summary.grid.reach))
+        if job.about.plan.faults:
+            self._pace.note(expected_s, began_s, self._spent_s())
+        grid = self._summary.grid
+        if grid.reach != before.reach:  # the first map is there, and no fault has come yet
+            self._live.say("\n".join(grid.reach))
+        if (added := len(grid.possible) - len(before.possible)) > 0:
+            minutes = _minutes(self._pace.left_s(grid))
+            self._live.say(f"The map adds {counted(added, 'cell')}. All that are left take about {minutes}.")
+        self._show_news()
         for cell in self._summary.grid.cells:
             if cell.text and not cell.is_open and cell.id not in self._announced:
                 self._announced.add(cell.id)
                 if not self._live.redraws:
                     self._live.say(f"  {grid_tables.cell_name(cell.id)}: {grid_tables.cell_words(cell)}")
 
+    def _show_news(self) -> None:
+        """Show the findings and the notes on a boot that have not been shown yet."""
+        for finding in self._summary.findings:
+            self._say_once(finding.named_cause or (finding.kind, finding.cause), early_text(finding))
+        for note in self._summary.boot_notes:
+            self._say_once(note, note)
+        if self._campaign.boots.resets_need_playbooks and self._campaign.grid.has_baseline:
+            self._say_once(SLOW_RESETS, self._slow_resets())
+
+    def _say_once(self, topic: object, text: str) -> None:
+        if topic not in self._said:
+            self._said.add(topic)
+            self._live.say(text)
+
+    def _slow_resets(self) -> str:
+        """Return what it costs that each reset runs the playbooks."""
+        slow = set(self._campaign.grid.cells_with_resets)
+        cells = [cell for cell in self._summary.grid.cells if cell.is_open and cell.id in slow]
+        if not cells:
+            return SLOW_RESETS
+        minutes = _minutes(sum(cell.takes_s for cell in cells))
+        return (
+            f"{SLOW_RESETS} Last come the {counted(len(cells), 'cell')} that need one, for about {minutes}."
+        )
+
     def show(self, labs: int) -> None:
         """Show the grid as far as it is filled in, and the time that is left."""
         if not self._live.is_due:
             return
         grid = self._summary.grid
-        # At first, the copies are still being made.
-        expected_labs = labs if self._summary.totals.episodes > self._most_labs else self._most_labs
         lines = [
             f"{took(self._spent_s())}, {counted(labs, 'lab')}: {grid_tables.done_words(grid)}, "
-            f"about {_minutes(wall_s(grid, expected_labs))} left"
+            f"about {_minutes(self._pace.left_s(grid))} left"
         ]
+        doing = "; ".join(self._doing())
+        lines += textwrap.wrap(doing, grid_tables.WIDTH) if self._live.redraws else filter(None, [doing])
         if self._live.redraws:
             running: set[CellId] = set()
             for episode in self._running.values():
                 running.update(self._campaign.cells_of(episode.plan))
             lines += grid_tables.live_lines(grid, running)
         self._live.show(lines)
+
+    def _doing(self) -> Iterator[str]:
+        """Yield what each busy lab does, in a few words."""
+        for lab in lab_activities(self._folder):
+            episode = self._running.get(lab.episode)
+            if lab.run is None:
+                yield f"lab {lab.number} {lab.step}"
+            elif episode and episode.trial.purpose == "boot":
+                yield f"lab {lab.number} booting all hosts"
+            elif episode:
+                cells = map(grid_tables.cell_name, self._campaign.cells_of(episode.plan))
+                yield f"lab {lab.number} {lab.step} {next(cells, 'a measurement')}"
 
     def _summarize(self) -> None:
         summary = self._summary
@@ -136,10 +192,11 @@ class GridRun(Runner[GridCampaign]):
             mark_changes(summary.grid, summary.earlier)
         of_cells = cell_certificates(self._campaign, summary.grid)
         summary.findings = simplest_of_each_cause([*of_cells, *summary.inherited.findings])
+        summary.boot_notes = list(boot_notes(self._campaign))[:MOST_ITEMS]
 
     def _save(self) -> None:
         super()._save()
-        self._has_nothing_beside = None
+        self._fruitless.clear()
         self._is_finished = self._campaign.is_finished
 
     def _store(self, episode: Episode, records: Path | None) -> None:
@@ -170,23 +227,6 @@ def opening(space: Space, summary: Summary, labs: int) -> str:
         f"Trying {cells} of {summary.scenario}{connections}, in {where}. {words.effect(space)}\n"
         f"That should take about {minutes} with resets, and longer if cells fail or playbooks are slow."
     )
-
-
-def work_s(grid: GridResults) -> float:
-    """Return the seconds of one lab for the next run of each open cell. Pure."""
-    return sum(cell.takes_s for cell in grid.cells if cell.is_open)
-
-
-def wall_s(grid: GridResults, labs: int) -> float:
-    """Return how long some labs need for the next run of each open cell. Pure.
-
-    The cells of the playbooks run one at a time, and leave the other labs little of the machine.
-    """
-    open_cells = [cell for cell in grid.cells if cell.is_open]
-    of_playbooks = {column.name for column in all_columns().values() if column.runs_playbooks}
-    one_at_a_time_s = sum(cell.takes_s for cell in open_cells if cell.id.fault in of_playbooks)
-    side_by_side_s = (work_s(grid) - one_at_a_time_s) / max(labs, 1)
-    return max([one_at_a_time_s + side_by_side_s, *(cell.takes_s for cell in open_cells)])
 
 
 def _minutes(seconds: float) -> str:

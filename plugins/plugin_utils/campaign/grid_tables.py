@@ -159,6 +159,8 @@ def cell_words(cell: CellResult | None) -> str:
     if cell is None:
         return ""
     text = cell.marked_text if cell.text else NOT_TRIED
+    if cell.change_words == "new":
+        return f"{text} (new)"
     return f"{text} (was {cell.was})" if cell.was else text
 
 

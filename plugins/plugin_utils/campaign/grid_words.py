@@ -70,13 +70,18 @@ def comparison(summary: Summary) -> list[str]:
         if summary.fails_only_if_worse:
             return ["There is no earlier grid, so every failed cell counts as worse."]
         return []
-    worse = [cell for cell in summary.grid.cells if cell.change == "worse"]
-    better = [cell for cell in summary.grid.cells if cell.change == "better"]
-    if not (worse or better):
+    cells = summary.grid.cells
+    worse = [cell for cell in cells if cell.change_words == "worse"]
+    new = [cell for cell in cells if cell.change_words == "new"]
+    better = [cell for cell in cells if cell.change_words == "better"]
+    if not (worse or new or better):
         return [f"Since {summary.earlier.run}: no cell has changed."]
-    lines = [f"Since {summary.earlier.run}: {counted(len(worse), 'cell')} worse, {len(better)} better."]
-    for cell in (*worse, *better):
-        lines.append(f"{cell.change}: {grid_tables.cell_name(cell.id)}: {grid_tables.cell_words(cell)}")
+    counts = f"{counted(len(worse), 'cell')} worse, {len(better)} better"
+    if new:
+        counts += f", {counted(len(new), 'new failure')}"
+    lines = [f"Since {summary.earlier.run}: {counts}."]
+    for cell in (*worse, *new, *better):
+        lines.append(f"{cell.change_words}: {grid_tables.cell_name(cell.id)}: {grid_tables.cell_words(cell)}")
     return lines
 
 

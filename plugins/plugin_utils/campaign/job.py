@@ -28,6 +28,8 @@ class Job:
     chain: int = 1
     """The most episodes between two resets. Above 1, it continues its lab's chain if that is open."""
     runs_playbooks: bool = False
+    only_boots: bool = False
+    """Whether the lab boots all hosts of its twin and watches them, instead of running the scenario."""
     site_map: SiteMap | None = None
     """What a run without a fault has shown; it helps to explain a failure."""
     remedy: Remedy | None = None

@@ -24,6 +24,7 @@ from .episode import Lab, LabUnusable
 OpenLab = Callable[[int, User], AbstractContextManager[Lab]]
 # Seconds after which a lab's process has hung: in a call, such as an episode of an hour, and when it closes.
 CALL_S, CLOSE_S = 3 * 3600.0, 1800.0
+TICK_S = 0.5
 
 
 class LabCrashed(Exception):
@@ -81,12 +82,14 @@ class LabProcess:
             raise result
         return result
 
-    def wait(self) -> list[Any]:
+    def wait(self, meanwhile: Callable[[], None] = lambda: None) -> list[Any]:
         """Wait until the lab is closed, and end what its process has left; returns its last results."""
         results = []
         try:
             with self.pipe, contextlib.suppress(EOFError, OSError):
                 while True:
+                    while not (self.pipe.poll(TICK_S) or self.has_hung()):
+                        meanwhile()
                     results.append(self._receive())
         except LabCrashed as error:
             results.append(error)

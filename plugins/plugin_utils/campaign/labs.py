@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from multiprocessing.connection import wait
 from pathlib import Path
 from typing import Protocol
@@ -13,7 +14,7 @@ from typing import Protocol
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..strategy.outcome import CRASHED, REDEPLOYED, REFUSED, UNHEALTHY, Outcome
-from .episode import CopyLeft, LabUnusable
+from .episode import CopyLeft, DeploymentFailed, LabUnusable
 from .job import Job, ScenarioData
 from .lab_process import LabCrashed, LabProcess, OpenLab
 from .room import Room
@@ -73,13 +74,22 @@ class Labs:
     """Runs the jobs of some work side by side, each in the process of a lab.
 
     Lab 1 is the user's own cluster, and the `room` decides how many copies work beside it. A copy that
-    breaks is replaced. If a system hangs, no further job starts. Once all labs are quiet, that system is
-    asked again, before any reset. A job that runs alone waits in the same way.
+    breaks is replaced, and the copies go on if a later deployment fails in lab 1. If a system hangs, no
+    further job starts. Once all labs are quiet, that system is asked again, before any reset. A job that runs
+    alone waits in the same way.
     """
 
-    def __init__(self, open_lab: OpenLab, scenario: ScenarioData, room: Room, warn: Callable[[str], None]):
+    def __init__(
+        self,
+        open_lab: OpenLab,
+        scenario: ScenarioData,
+        room: Room,
+        warn: Callable[[str], None],
+        show: Callable[[Sequence[str]], None] = lambda _lines: None,
+    ):
         self._open_lab, self._scenario, self._warn = open_lab, scenario, warn
         self._room = room
+        self._show = show
         self._slots: dict[int, _Slot] = {}
         self._last_number = 1
         self._replaced = 0
@@ -88,6 +98,8 @@ class Labs:
         self._warned: set[str] = set()
         self._idle_labs = 0
         """1 while the user's own cluster gets no jobs."""
+        self._first_lab_error: DeploymentFailed | None = None
+        self._has_results = False
 
     def __enter__(self) -> Labs:
         return self
@@ -97,7 +109,8 @@ class Labs:
         for slot in self._slots.values():
             slot.process.call(None)
         for number, slot in self._slots.items():
-            for result in slot.process.wait():
+            doing = "Restoring the cluster" if number == 1 else f"Removing lab {number}"
+            for result in slot.process.wait(partial(self._show, [doing])):
                 if isinstance(result, LabCrashed) or (number == 1 and isinstance(result, LabUnusable)):
                     self._warn(f"Lab {number} was not restored: {result.args[0]}")
                 elif isinstance(result, CopyLeft):
@@ -117,18 +130,21 @@ class Labs:
 
         Work that runs only `in_copies` also ends if no copy can be had.
         """
-        self._idle_labs = 1 if in_copies else 0
+        self._idle_labs = 1 if in_copies or self._first_lab_error else 0
         try:
-            self._work(work, interrupted)
+            has_labs = self._work(work, interrupted)
+            if self._first_lab_error and not (has_labs or in_copies):
+                raise self._first_lab_error
         finally:
             for slot in self._slots.values():
                 self._record_open_hang(slot, work)
 
-    def _work(self, work: Work, interrupted: Callable[[], bool]) -> None:
+    def _work(self, work: Work, interrupted: Callable[[], bool]) -> bool:
+        """Return whether a lab was left for the work until its end."""
         while (work.left_s() > 0 or self._is_resting()) and not interrupted():
             wanted = self._adapt(work)
             if wanted <= self._idle_labs:
-                return
+                return False
             slots = [slot for number, slot in sorted(self._slots.items()) if number > self._idle_labs]
             working = [slot for slot in slots if slot.is_ready][: wanted - self._idle_labs]
             self._hand_out(work, working)
@@ -137,9 +153,20 @@ class Labs:
                 try:
                     self._take_result(number, work)
                 except LabUnusable as error:
-                    if number == 1:
+                    if number > 1:
+                        self._give_up(number, error, work)
+                    elif isinstance(error, DeploymentFailed) and self._has_results and self._room.most > 1:
+                        self._give_up_first_lab(error)
+                    else:
                         raise
-                    self._give_up(number, error, work)
+        return True
+
+    def _give_up_first_lab(self, error: DeploymentFailed) -> None:
+        """Go on in copies. The playbooks have worked before, so they may work there."""
+        self._warn(f"Going on without lab 1: {error.reason}")
+        self._first_lab_error = error
+        self._idle_labs = 1
+        self._slots[1].job = None
 
     def _give_up(self, number: int, error: LabUnusable, work: Work) -> None:
         """Close a copy. One that has worked is replaced; its job is left for the work to offer again."""
@@ -238,6 +265,7 @@ class Labs:
             (outcome, records), slot = result, self._slots[number]
             work.record(job, outcome, records)
             self._room.note(outcome)
+            self._has_results = True
             slot.needs_reset = job.chain == 1 or job.runs_playbooks or bool(outcome.failures or outcome.void)
             if REDEPLOYED in outcome.remarks:
                 self._warn_once(REDEPLOYED, f" in lab {number}, as {outcome.remarks[REDEPLOYED]}")
@@ -262,7 +290,7 @@ class Labs:
     def _start(self, number: int, samples: Mapping[str, ScenarioData]) -> _Slot:
         process = LabProcess(number, self._open_lab, [slot.process for slot in self._slots.values()])
         process.call("check", self._scenario, samples)
-        self._slots[number] = _Slot(process)
+        self._slots[number] = _Slot(process, needs_reset=number > 1)
         return self._slots[number]
 
     def _close(self, number: int) -> None:

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from ..engine.live_view import over
 from ..engine.user import User
 
-FRAME_EVERY_S, LINES_EVERY_S = 1.0, 30.0
+FRAME_EVERY_S, LINES_EVERY_S = 1.0, 20.0
 
 
 class Live:

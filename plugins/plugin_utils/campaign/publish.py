@@ -7,7 +7,7 @@ from __future__ import annotations
 import os
 import shlex
 import shutil
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -75,10 +75,19 @@ def _rows_of(finding: Certificate, records: Path) -> FoundRows | None:
     return found.first() if found else None
 
 
-def report_episodes(folder: Path, summary: Summary) -> None:
-    """Write the reports of the episodes whose records a campaign has kept."""
-    for records in folder.glob(f"{RECORDS}/[!.]*"):
-        report_episode(records, summary.inventory, about_finding(records, summary))
+def report_episodes(
+    folder: Path,
+    summary: Summary,
+    is_in_a_hurry: Callable[[], bool] = lambda: False,
+    show: Callable[[Sequence[str]], None] = lambda _lines: None,
+) -> None:
+    """Write the reports of the episodes whose records a campaign has kept; in a hurry, only of findings."""
+    kept = list(folder.glob(f"{RECORDS}/[!.]*"))
+    for number, records in enumerate(kept, 1):
+        finding = about_finding(records, summary)
+        if finding or not is_in_a_hurry():
+            show([f"Writing report {number} of {len(kept)}"])
+            report_episode(records, summary.inventory, finding)
 
 
 def about_finding(records: Path, summary: Summary) -> AboutFinding | None:

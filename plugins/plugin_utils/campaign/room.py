@@ -81,30 +81,39 @@ class TwinRoom:
     """Runs as many copies of a twin as its measured CPU time allows, and fewer while episodes are starved.
 
     The machine's idle time says little, as labs go before most other work. No copy is made before the first
-    episode has ended, which may deploy the twin again. If its cold start has failed, the playbooks deploy the
-    copies, and there are only `most_deployed`. A number that the user has given stays. Pure.
+    episode has ended, which may deploy the twin again; but a campaign that `boots_at_once` has one copy for
+    that boot. No further copy comes before some boot or reset has ended. If it has failed, the playbooks
+    deploy the copies, and there are only `most_deployed`. A number that the user has given stays. Pure.
     """
 
-    def __init__(self, most: int, most_deployed: int, is_given: bool):
+    def __init__(self, most: int, most_deployed: int, is_given: bool, boots_at_once: bool = False):
         self.most = most
         self._most_deployed = most_deployed
         self._is_given = is_given
+        self._awaits_boot = boots_at_once
+        self._at_first = 2 if boots_at_once else 1
         self._shares = deque[float](maxlen=RECENT_EPISODES)
         self._limit = most
         self._calm_episodes = 0
 
     def wanted(self, existing: int, is_steady: bool, left_s: float) -> int:
         """Return the labs for the episodes so far."""
-        if not self._shares:
-            return 1
+        if self._awaits_boot or not self._shares:
+            return min(self._at_first, self.most)
         if self._is_given:
             return self.most
         return min(self._carried, max(existing, math.ceil(left_s / WORK_PER_COPY_S)))
 
     def note(self, outcome: Outcome) -> None:
         """Take a lab away after a starved episode, and give one back after two rounds without any."""
-        if not self._shares and outcome.site.cold_start and outcome.site.cold_start.problem:
+        site = outcome.site
+        has_failed_first_reset = not self._shares and site.cold_start and site.cold_start.problem
+        if has_failed_first_reset or (site.boot and site.boot.may_need_playbooks):
             self.most = min(self.most, self._most_deployed)
+        if site.boot or site.cold_start:
+            self._awaits_boot = False
+        if site.boot:  # it has had no load, so it says nothing about the machine
+            return
         self._shares.append(outcome.machine.lab_share)
         if outcome.machine.starvation:
             self._limit = max(self._carried - 1, 1)

@@ -193,6 +193,7 @@ class Runner(ABC, Generic[OwnCampaign]):
             plant=may_plant and is_due_to_plant,
             chain=campaign.chain_length(episode),
             runs_playbooks=any(map(redeploys, variants)),
+            only_boots=episode.trial.purpose == "boot",
             site_map=campaign.space.services.site_map,
         )
 

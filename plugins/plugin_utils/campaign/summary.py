@@ -255,6 +255,8 @@ class Summary(BaseModel):
     totals: Totals = Totals()
     sweep: SweepResults = SweepResults()
     grid: GridResults = GridResults()
+    boot_notes: Annotated[list[str], Field(max_length=MOST_ITEMS)] = []
+    """What a boot of all hosts has not brought back, and why that is no finding."""
     site_map: SiteMap | None = None
     selection: Selection = Selection()
     earlier: EarlierGrid | None = None

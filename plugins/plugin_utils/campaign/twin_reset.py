@@ -16,6 +16,7 @@ from ..strategy.grid.resets import ColdStart
 from ..strategy.outcome import LONGEST_SENTENCE, REDEPLOYED, Outcome
 from ..twin.deployed_state import Lack
 from ..twin.restoring import NOT_HEALTHY
+from ..twin.unaided_boot import BootLack
 from .turns import taking_turn
 
 INTERRUPTED = "it was interrupted"
@@ -33,6 +34,15 @@ class DeployedSite(Protocol):
     def boot(self) -> str:
         """Boot from the deployed disks; returns why there are none. Raises LabError or OSError."""
 
+    def reboot(self) -> None:
+        """Cut the power of all hosts, and boot them with their present disks. Raises LabError or OSError."""
+
+    def await_unaided(self, interrupted: Callable[[], bool]) -> list[BootLack] | None:
+        """Wait for a site that has booted, and start nothing; returns what it lacks, or None if not known."""
+
+    def start_units(self) -> None:
+        """Start what ran on hosts that have just booted, and stop what did not."""
+
     def await_deployed(self, interrupted: Callable[[], bool]) -> Lack | None:
         """Wait until a site that has booted is as it was deployed; returns what it still lacks."""
 
@@ -49,11 +59,23 @@ class SharedBoots:
     def __init__(self, folder: Path):
         self._failed = folder / "failed-cold-starts"
         self._survived = folder / "survived-cold-start"
+        self._broken = folder / "cannot-boot"
 
     def forget(self) -> None:
         """Drop the counts that a killed campaign has left."""
         self._failed.unlink(missing_ok=True)
         self._survived.unlink(missing_ok=True)
+        self._broken.unlink(missing_ok=True)
+
+    def note_broken_unit(self) -> None:
+        """Record that a watched boot has shown a unit which a mere start does not bring back."""
+        self._broken.touch()
+
+    @property
+    def may_need_playbooks(self) -> bool:
+        """Whether a further boot will probably not be enough for a reset."""
+        has_broken_unit = self._broken.exists() and not self._survived.exists()
+        return has_broken_unit or bool(self.failures_in_a_row)
 
     def note(self, has_failed: bool) -> None:
         """Count one cold start."""
@@ -91,7 +113,7 @@ class TwinReset:
         self._interrupted = interrupted
         self._folder = folder
         self._yielding = yielding
-        self._boots = SharedBoots(folder)
+        self.boots = SharedBoots(folder)
         self._doubt = ""
         self._cold_start: ColdStart | None = None
         self.why_redeployed = ""
@@ -99,13 +121,12 @@ class TwinReset:
         self.is_only_restored = False
         """Whether the present episode has followed a boot, and no run of the playbooks."""
         self.has_just_booted = False
-        """Set for a copy that was created from the deployed disks; its first reset only waits."""
+        """Whether nothing has happened since a boot from the deployed disks; a reset goes on from there."""
+        self._was_watched = False
         self.is_just_deployed = False
-        """Set for a copy that the playbooks have created; it needs no first reset."""
+        """Set for a copy that the playbooks have created, and for an untouched twin; it needs no reset."""
         self.is_copy = False
         """Set for a lab that is removed afterwards, so that an interrupt may leave it switched off."""
-        self.is_last = False
-        """Set for the reset at the end of a campaign, which no interrupt cuts short."""
 
     def reset(self, system: str, options: Mapping[str, Any]) -> list[str]:
         """Bring the site back, with these role variables if it is deployed again; returns the problems.
@@ -120,31 +141,58 @@ class TwinReset:
         self.is_only_restored = not reason
         if not reason:
             return []
-        with taking_turn(self._folder, self._must_stop), self._yielding():
-            if self._must_stop():
+        with taking_turn(self._folder, self._interrupted), self._yielding():
+            if self._interrupted():
                 return [INTERRUPTED]
             self.why_redeployed = printable(f"{reason.removesuffix('.')}.", LONGEST_SENTENCE)
             self._run_playbooks(system, options)
         return self.await_health()
 
+    def boot_unaided(self, change: Callable[[], str] | None = None) -> list[BootLack] | str:
+        """Boot all hosts, and start nothing; returns what the site then lacks, or why that is not known.
+
+        A `change` is made first, and returns its problem. Raises LabError or OSError.
+        """
+        self.is_just_deployed = False
+        if self._was_watched:  # a repeat needs a boot of its own
+            self.has_just_booted = False
+        if problem := self._boot() or (change() if change else ""):
+            return problem
+        if change:
+            with taking_turn(self._folder, self._interrupted), self._yielding():
+                self._site.reboot()
+        lacks = self._site.await_unaided(self._interrupted)
+        self.has_just_booted = change is None
+        self._was_watched = True
+        return "its hosts have not answered after their boot" if lacks is None else lacks
+
+    def reset_at_end(self, interrupted: Callable[[], bool]) -> bool:
+        """Return to the deployed state, unless that needs the playbooks; returns whether it is reached."""
+        self._interrupted = interrupted
+        if interrupted() or self._doubt or self.boots.may_need_playbooks:
+            return False
+        return not (self._boot() or self._await_boot())
+
     def _boot(self) -> str:
+        self._was_watched = False
         if self.has_just_booted:
             self.has_just_booted = False
             return ""
         if self.is_copy:  # hosts that wait for their turn would cost as much CPU time as working ones
             self._site.switch_off()
-        with taking_turn(self._folder, self._must_stop) as has_turn, self._yielding():
+        with taking_turn(self._folder, self._interrupted) as has_turn, self._yielding():
             return self._site.boot() if has_turn else INTERRUPTED
 
     def _await_boot(self) -> str:
         """Return why a site that has booted needs its playbooks; empty if it does not."""
-        if self._boots.failures_in_a_row >= FAILURES_TO_BREAK:
+        self._site.start_units()
+        if self.boots.failures_in_a_row >= FAILURES_TO_BREAK:
             return "the site does not survive a cold start"
-        lack = self._site.await_deployed(self._must_stop)
-        if self._must_stop():
+        lack = self._site.await_deployed(self._interrupted)
+        if self._interrupted():
             return INTERRUPTED
         if self._site.is_current():  # else the boot says nothing about the site that is about to be deployed
-            self._boots.note(has_failed=lack is not None)
+            self.boots.note(has_failed=lack is not None)
             self._cold_start = (
                 ColdStart(problem=printable(lack.words, 300), host=lack.host) if lack else ColdStart()
             )
@@ -153,12 +201,12 @@ class TwinReset:
     def await_health(self) -> list[str]:
         """Wait for a site that was just deployed; returns the problems."""
         self.is_only_restored = False
-        problem = self._site.await_health(self._must_stop)
+        problem = self._site.await_health(self._interrupted)
         return [problem] if problem else []
 
     def serves(self) -> bool:
         """Return whether the site works well enough for an episode without a reset."""
-        return self._site.serves(self._must_stop)
+        return self._site.serves(self._interrupted)
 
     def distrust(self, refusal: str) -> None:
         """Let the next reset run the playbooks, as the restored site has refused an episode."""
@@ -172,6 +220,3 @@ class TwinReset:
         self.why_redeployed = ""
         self._cold_start = None
         self.is_only_restored = False
-
-    def _must_stop(self) -> bool:
-        return not self.is_last and self._interrupted()

@@ -125,6 +125,7 @@ def remarks(summary: Summary) -> Iterator[str]:
     if summary.unseen and sentence(summary) != _unseen_sentence(summary):
         yield _unseen_sentence(summary)
     yield from (line for line in summary.grid.reach if line != sentence(summary))
+    yield from summary.boot_notes
     yield from (suspect.words for suspect in summary.suspects)
     yield from (entry.words for entry in summary.accepted)
     yield from _counted_remarks(summary, summary.totals.remarks.keys() - _folded_topics(summary))

@@ -59,6 +59,8 @@ class DownUnit:
     @property
     def booted_s(self) -> float | None:
         """When the last fault began that made the node boot; None if there was none."""
+        if self.scene.has_booted:
+            return 0.0
         faults = (fault for fault in self.scene.plan.faults if self.node in fault.targets)
         boots_s = [fault.start_s for fault in faults if fault.kind.boots(fault.params)]
         return max((at_s for at_s in boots_s if at_s <= self.until_s), default=None)

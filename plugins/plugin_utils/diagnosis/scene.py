@@ -46,6 +46,8 @@ class Scene:
     facts: Mapping[str, HostFacts]
     origins: Sequence[Origin]
     log_of: Callable[[str, str], Iterable[LogLine]]
+    has_booted: bool = False
+    """Whether all hosts have just booted, and the plan has not run."""
 
     @cached_property
     def _short_names(self) -> dict[str, str]:

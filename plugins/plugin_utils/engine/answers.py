@@ -23,6 +23,7 @@ RETURNED = {
     "survey": ("units", "real_names", "disabled_names", "ports", "addresses"),
     "wake_units": (),
     "describe": ("units", "run_folders", "mentions"),
+    "after_boot": ("journals", "names"),
     "start_site": ("waiting", "unhealthy", "ports", "port_range", "addresses"),
     "try_load": ("error",),
     "look": (

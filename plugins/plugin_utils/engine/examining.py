@@ -5,17 +5,19 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from typing import TypeVar
 
-from pydantic import ValidationError
+from pydantic import BaseModel, ValidationError
 
-from ..records.host_facts import MAX_NAMES, HostFacts
+from ..records.host_facts import MAX_NAMES, BootFacts, HostFacts
 from ..records.origins import Origin
 from .answers import Answer, problem_of
 from .hosts import Host, Hosts
 from .run import Run
 
 ANSWER_S = 30.0
+Facts = TypeVar("Facts", bound=BaseModel)
 
 
 def ask_for_facts(run: Run, hosts: Hosts, origins: Sequence[Origin]) -> dict[str, HostFacts]:
@@ -30,9 +32,23 @@ def ask_for_facts(run: Run, hosts: Hosts, origins: Sequence[Origin]) -> dict[str
         question = {"units": plan.logs.units_on(host.name), "files": list(files)[:MAX_NAMES], "words": words}
         return host.ask("describe", question, ANSWER_S)
 
+    return _valid_facts(hosts.each(ask, run, plan.logs.nodes), HostFacts)
+
+
+def ask_for_boot_facts(run: Run, hosts: Hosts) -> dict[str, BootFacts]:
+    """Return what each node that answers knows about its boot."""
+    logs = run.plan.logs
+
+    def ask(_run: Run, host: Host) -> Answer:
+        return host.ask("after_boot", {"units": logs.units_on(host.name)}, ANSWER_S)
+
+    return _valid_facts(hosts.each(ask, run, logs.nodes), BootFacts)
+
+
+def _valid_facts(answers: Mapping[str, Answer], model: type[Facts]) -> dict[str, Facts]:
     facts = {}
-    for name, answer in hosts.each(ask, run, plan.logs.nodes).items():
+    for name, answer in answers.items():
         with contextlib.suppress(ValidationError):
             if not problem_of(answer):
-                facts[name] = HostFacts.model_validate(answer)
+                facts[name] = model.model_validate(answer)
     return facts

@@ -13,6 +13,7 @@ from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 
 MAX_FAULTS = 100
+RESET_IS_DUE = "A reset is due after a grid or a search. `testbed up`, `run` and `grid` do it first."
 Answer = Mapping[str, Any]
 
 
@@ -56,6 +57,8 @@ class ClusterStatus(BaseModel):
     provider: str
     status: Literal["healthy", "degraded", "down"]
     started_at: str | None
+    reset_is_due: bool = False
+    """Whether a grid or a search has ended without the last reset of a twin, or is still running."""
     nodes: list[HostStatus]
 
     @property
@@ -81,6 +84,7 @@ def cluster_status(answers: Sequence[Answer]) -> ClusterStatus:
         provider=answers[0]["provider"],
         status=status,
         started_at=min(filter(None, (host.started_at for host in hosts)), default=None),
+        reset_is_due=any(answer.get("reset_is_due") for answer in answers),
         nodes=hosts,
     )
 
@@ -136,13 +140,15 @@ def _text(value: object) -> str | None:
 
 def status_lines(status: ClusterStatus) -> list[str]:
     """Return the status for a terminal: a line for the cluster, one for each host, and one for each fault."""
+    due = [RESET_IS_DUE] if status.reset_is_due else []
     if status.status == "down":
         return [
             f"{status.cluster} ({status.provider}) is down: no host answers. `testbed up` starts it.",
             *(f"{host.name}: {host.error}" for host in status.nodes[:1]),
+            *due,
         ]
     since = f", started at {_time(status.started_at)}" if status.started_at else ""
-    lines = [f"{status.cluster} ({status.provider}) is {status.status}{since}", ""]
+    lines = [f"{status.cluster} ({status.provider}) is {status.status}{since}", *due, ""]
     name_width = max(len(host.name) for host in status.nodes)
     address_width = max(len(host.address) for host in status.nodes)
     for host in status.nodes:

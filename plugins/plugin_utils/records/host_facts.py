@@ -42,3 +42,10 @@ class HostFacts(BaseModel):
     units: dict[Text, UnitFacts] = {}
     run_folders: Names = []
     mentions: dict[Text, Names] = {}
+
+
+class BootFacts(BaseModel):
+    """The journals of a host's listed units since its boot, and the names and addresses that it knows."""
+
+    journals: dict[Text, Annotated[list[str], Field(max_length=MAX_NAMES)]] = {}
+    names: Names = []

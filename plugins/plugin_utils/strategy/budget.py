@@ -29,12 +29,17 @@ class Budget:
 
     def __init__(self) -> None:
         self.spent_s = 0.0
+        self.playbook_s = 0.0
+        """How long a twin's playbooks take; 0 if that is not known."""
         self._overheads_s = deque([INITIAL_OVERHEAD_S], maxlen=RECENT_EPISODES)
         self._overheads_after_reset_s = deque[float](maxlen=RECENT_EPISODES)
         self._waits_s: dict[str, float] = {}
 
     def record(self, episode: Episode) -> None:
         """Count the time of a finished episode."""
+        if episode.trial.purpose == "boot":  # it has not run its plan
+            self.spent_s += self.took_s(episode)
+            return
         has_full_wait = episode.trial.searches or episode.trial.purpose == "certify"
         if has_full_wait and episode.trial.purpose != "measure":  # which may also have deployed the system
             self._waits_s |= dict.fromkeys(episode.outcome.failures, self.overrun_s(episode))

@@ -90,6 +90,9 @@ class Campaign(ABC):
             left_s=left_s,
             needs_reset=needs_reset,
         )
+        return self._choose(slot)
+
+    def _choose(self, slot: Slot) -> Episode | None:
         for stage in self._stages:
             if episode := stage.next_episode(slot):
                 return episode
@@ -103,6 +106,8 @@ class Campaign(ABC):
     def _wants_map(self, episode: Episode) -> bool:
         """Return whether an episode is to map the site: the first one without a fault, and some before it."""
         services = self.space.services
+        if episode.trial.purpose == "boot":
+            return False
         if not services.groups or services.site_map is not None or episode.options.watches:
             return False
         return not episode.plan.faults or episode.number <= MAPPED_EPISODES

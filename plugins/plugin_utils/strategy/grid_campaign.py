@@ -13,10 +13,12 @@ from .grid.cell_id import CellId
 from .grid.columns import all_columns
 from .grid.grid_results import MAX_CELLS, GridResults
 from .space import Space
+from .stages.boots import Boots, TwinFacts
 from .stages.calls import Calls
 from .stages.cell_findings import CellFindings
 from .stages.grid_cells import GridCells
 from .stages.measuring import Measuring
+from .stages.stage import Slot
 from .stages.suspects import Suspects
 from .trial import Episode
 
@@ -24,20 +26,26 @@ from .trial import Episode
 class GridCampaign(Campaign):
     """Tries every cell, and nothing else. It has no budget, and ends when no stage wants an episode.
 
-    `shard` is `(k, n)` for the k-th of n shards.
+    `shard` is `(k, n)` for the k-th of n shards. Only a `twin` that can boot from copies of its disks begins
+    with a cold start.
     """
 
-    def __init__(self, space: Space, shard: tuple[int, int] = (1, 1)):
+    grid: GridCells
+
+    def __init__(self, space: Space, shard: tuple[int, int] = (1, 1), twin: TwinFacts | None = None):
         super().__init__(space)
         # Nothing shrinks or certifies a grid's findings, so their cells must fail twice from a reset.
         has_resets = space.profile.resets_system
-        self.grid = GridCells(self.space, self._budget, shard, counts_only_fresh_runs=has_resets)
+        self._budget.playbook_s = twin.playbook_s if twin else 0.0
+        self.boots = Boots(self.space, twin, has_deployed=lambda: self.grid.has_baseline)
+        self.grid = GridCells(self.space, self._budget, shard, has_resets, self.boots)
         self.calls = Calls(self.space, self._budget, shard, counts_only_fresh_runs=has_resets)
         # Before any fault, the user learns what the load reaches.
         self.measuring = Measuring(self.space, self._budget, may_begin=lambda: self.grid.has_baseline)
         self.suspects = Suspects(self.space, seen_kinds=())
         self.cell_findings = CellFindings(self.space, self._chains, self.accepting.covers)
         self._stages = [
+            self.boots,
             self.accepting,
             self.suspects,
             self.measuring,
@@ -46,6 +54,11 @@ class GridCampaign(Campaign):
             self.cell_findings,
             self.hangs,
         ]
+
+    def _choose(self, slot: Slot) -> Episode | None:
+        """Let the user's own twin take the boot at last, if no copy has come."""
+        episode = super()._choose(slot)
+        return episode or (None if slot.running else self.boots.in_any_lab(slot))
 
     @property
     def is_finished(self) -> bool:
@@ -63,6 +76,10 @@ class GridCampaign(Campaign):
     def chain_length(self, episode: Episode) -> int:
         """Return no limit for an episode that may be chained, as a grid replays no chain."""
         return MAX_CELLS if may_be_chained(self.space, episode) else 1
+
+    def expected_s(self, episode: Episode) -> float:
+        """Estimate for how long an episode keeps its lab busy."""
+        return self.grid.run_s(episode.plan, episode.options.needs_reset)
 
     def cells_of(self, plan: FaultPlan) -> list[CellId]:
         """Return the cells that a plan tries."""

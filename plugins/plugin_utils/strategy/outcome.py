@@ -15,6 +15,7 @@ from ..records.outage import FaultCost
 from ..records.read_back import Loss
 from ..records.site_map import SiteMap, Takeover
 from .calls import CountedCall
+from .grid.boots import Boot
 from .grid.resets import ColdStart
 from .real_times import Window
 from .redeploying import Redeployed
@@ -100,7 +101,9 @@ class SiteFacts(_Record):
     began_in_outage: bool = False
     """Whether the site was already down when the first fault came."""
     cold_start: ColdStart | None = None
-    """The boot of a twin's hosts before the episode, if there was one."""
+    """The reset of a twin before the episode, if there was one."""
+    boot: Boot | None = None
+    """The result of an episode that only boots the hosts."""
 
 
 class SearchFacts(_Record):

@@ -16,13 +16,15 @@ from .series import as_it_hit
 
 Purpose = Literal[
     "measure", "cell", "recheck", "single", "sweep", "search", "retry", "repeat", "confirm", "shrink",
-    "certify", "timers", "control", "call",
+    "certify", "timers", "control", "call", "boot",
 ]  # fmt: skip
 """`recheck` runs a `cell` or `call` of the grid again, after a reset.
 
 `single` tries one common fault alone. `retry` is for another release's finding.
 
 `repeat` is for a failure on a starved machine. A `control` lacks the fault of an accepted failure.
+
+A `boot` runs no plan: it boots all hosts of a twin, and sees what comes back.
 """
 WHOLE_PLAN = 0
 """Instead of the number of a fault: a trial leaves none out."""

@@ -21,6 +21,9 @@ from ..site_map.random_ports import excused_ports
 from ..site_map.wholeness import owned_ports
 from .running import Survey, Unit
 
+PLAYBOOK_TIME = "playbook-seconds.json"
+"""The file of a lab that says how long its playbooks last took."""
+
 
 class DeployedHost(BaseModel):
     """The units to start on a host, the enabled ones that the playbooks left stopped, and its TCP ports."""

@@ -21,6 +21,8 @@ from .unfinished import Unfinished, advice_after_failure
 from .unit_logs import HostReport
 
 MAX_NAMED = 5
+FAILURE_FILE = "testbed_failure_file"
+"""The variable with the private file into which a campaign's deployment writes `with_reason`."""
 
 
 def explain_failure(
@@ -48,6 +50,13 @@ def explain_failure(
     if unfinished:
         lines.append(advice_after_failure(unfinished))
     return lines
+
+
+def with_reason(result: PlaybookResult, folder: Path) -> str:
+    """Return which task has failed, and Ansible's reason. Unlike the other lines, this may have secrets."""
+    reason = " ".join(result.failed[-1].message.split()) if result.failed else ""
+    line = _first_line(result, folder)
+    return f"{line} Ansible says: {reason.removesuffix('.')}." if reason else line
 
 
 def _name_units(reports: Mapping[str, HostReport]) -> str:

@@ -25,12 +25,14 @@ from ..engine.looking import WINDOW_S, Cartographer
 from ..engine.trying_load import LoadTry, try_loads
 from ..engine.wholeness import LEAST_WAIT_S
 from ..inputs.printable import printable
+from ..records.judgement import LOAD_FAILS
 from ..records.site_map import SiteMap
-from ..site_map.wholeness import differences, has_links
+from ..site_map.wholeness import differences, has_links, stopped_units
 from . import unfinished
 from .deployed_state import DeployedHost, DeployedState, Lack, Readiness, lacks, reason_against_disks
 from .holders import await_settled_holders
 from .running import Survey, ask_all, survey_hosts, wake_units
+from .unaided_boot import BootLack, boot_lacks
 
 ON_VMS = "only containers keep a copy of their disks"
 NOT_HEALTHY = "the restored site is not healthy"
@@ -41,7 +43,10 @@ CHAIN_S = 10.0
 """How long a site may take to serve again between two episodes, before it gets a reset instead."""
 FLOATING_S = 5.0
 """How long a deployed site may take to choose who has a floating address; VRRP needs 3.6 s by default."""
+LATE_START_S = 20.0
+"""How long after a boot another unit's script may still start a unit that systemd itself does not."""
 POLL_S = 0.5
+LOOK_S = 2.0
 UNFINISHED = "restoring"
 """The file that marks a lab whose hosts may have booted, but lack their units."""
 
@@ -51,8 +56,9 @@ class Restorer:
     """The deployed state of one twin, in its lab's `folder`.
 
     `keep` notes what runs on the site's hosts, and copies their `disks`, which only containers have.
-    `boot` starts them from the copies, with what ran on them, and `await_deployed` waits for the site. If
-    that is not enough, the caller runs the playbooks, and then `await_health`. No observer is restored.
+    `boot` starts them from the copies, and `await_unaided` shows what then comes back by itself.
+    `start_units` starts the rest of what ran on them, and `await_deployed` waits for the site. If that is not
+    enough, the caller runs the playbooks, and then `await_health`. No observer is restored.
     """
 
     folder: Path
@@ -138,8 +144,46 @@ class Restorer:
         (self.folder / UNFINISHED).touch()
         self.disks.restore(self.limits)
         unfinished.remember(self.folder, None)  # the disks are from before any failed try
-        self.start_units()
         return ""
+
+    def reboot(self) -> None:
+        """Cut the power of all hosts, and boot them with their present disks. Raises LabError or OSError."""
+        if self.disks:
+            self.disks.reboot(self.limits)
+
+    def await_unaided(self, interrupted: Callable[[], bool]) -> list[BootLack] | None:
+        """Wait for a site that has booted, and start nothing; returns what it lacks, or None if not known."""
+        state = DeployedState.read(self.folder)
+        if not (state and self.cartographer):
+            return None
+        window_s = WINDOW_S if state.site_map and has_links(state.site_map, self.groups) else 0.0
+        began_s = time.monotonic()
+        while not interrupted():
+            waited_s = time.monotonic() - began_s
+            is_overdue = waited_s >= self._patience_s(state, HEALTH_S)
+            present = self.cartographer.sockets(window_s)
+            missing = boot_lacks(state, present, self.groups, self.accepted)
+            if not (missing or present.problems) and (
+                error := try_loads(self.loads, self.hosts, self._agent)
+            ):
+                missing = [BootLack("load", LOAD_FAILS, error)]
+            is_final = all(lack.is_abandoned for lack in missing) and waited_s >= LATE_START_S
+            if not present.problems and (not missing or is_final or is_overdue):
+                return missing
+            if is_overdue:
+                break
+            self._wake(present)
+            time.sleep(LOOK_S)
+        return None
+
+    def _wake(self, present: SiteMap) -> None:
+        """Start the units that only wait for a request on their sockets, as such a request would."""
+        stopped: dict[str, list[str]] = {}
+        for node, unit in stopped_units(present, self.groups):
+            stopped.setdefault(node, []).append(unit)
+        hosts = [self.hosts.by_name[node] for node in stopped]
+        if hosts:
+            ask_all(hosts, lambda host: host.ask("wake_units", {"units": stopped[host.name]}))
 
     def start_units(self) -> None:
         """Start what ran on hosts that have just booted from their copies, and stop what did not."""
@@ -172,10 +216,13 @@ class Restorer:
     def _obstacle(self, state: DeployedState | None) -> str:
         return reason_against_disks(state, self.names, self.disks.exist()) if self.disks else ON_VMS
 
-    def _await(self, state: DeployedState, health_s: float, interrupted: Callable[[], bool]) -> Lack | None:
+    def _patience_s(self, state: DeployedState, health_s: float) -> float:
         if state.site_map and has_links(state.site_map, self.groups):
             health_s = max(health_s, LEAST_WAIT_S)
-        deadline_s = time.monotonic() + health_s + 2 * self.longest_outage_s
+        return health_s + 2 * self.longest_outage_s
+
+    def _await(self, state: DeployedState, health_s: float, interrupted: Callable[[], bool]) -> Lack | None:
+        deadline_s = time.monotonic() + self._patience_s(state, health_s)
         while True:
             lack = self._ask_readiness(state, stopping=False) or self._difference(state.site_map)
             if not lack and (problem := try_loads(self.loads, self.hosts, self._agent)):

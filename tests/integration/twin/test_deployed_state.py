@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import shutil
@@ -245,7 +246,8 @@ def test_a_site_with_state_in_memory_gets_the_playbooks_again_and_the_user_is_to
     )
     assert "The playbooks ran again in lab 1, as the restored site is not healthy" in output
     assert re.search(r"The playbooks ran again in \d+ episodes?, such as", output)
-    assert "The playbooks ran again at the end" in output
+    assert json.loads(call(site, "status", "--json", status=(0, 13)))["reset_is_due"]
+    call(site, "up")
     assert call(site, "ssh", "web1", "cat /srv/www/page") == "deployed\n"
 
 

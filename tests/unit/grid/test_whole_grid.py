@@ -299,19 +299,12 @@ def test_a_first_reset_that_fails_is_repeated_even_if_no_cell_needs_one():
     assert grid.cell("all hosts", "cold start").state == CellState.FAILED
 
 
-def test_the_playbooks_begin_at_once_and_a_lab_that_is_reset_anyway_gets_the_repeats():
-    class TwoLabs(Simulation):
-        def carry_out(self, work, _interrupted):
-            while not self.runs("paused"):
-                self.jobs.append(work.next_job([], needs_reset=False))
-                work.record(self.jobs[-1], self.outcome(self.jobs[-1]), None)
-            self.jobs += [work.next_job([], needs_reset=False)]
-            self.jobs += [work.next_job(self.jobs[-1:], needs_reset=True)]
-
-    _no_fault, _measure, *others, goes_on, after_reset = TwoLabs(space_of(), when_paused(35.0)).jobs
-    assert others[0].runs_playbooks
-    assert goes_on.chain > 1
-    assert after_reset.about.trial.purpose == "recheck"
+def test_the_playbooks_lead_the_cells_that_are_not_urgent():
+    jobs = Simulation(space_of(), labs=1).jobs
+    first = next(place for place, job in enumerate(jobs) if job.runs_playbooks)
+    before = {fault.variant for job in jobs[2:first] for fault in job.about.plan.faults}
+    assert before == {"rebooted", "crashed", "paused", "cut-off"}
+    assert all(job.runs_playbooks for job in jobs[first : first + 3])
 
 
 def test_only_one_cell_at_a_time_runs_the_playbooks():

@@ -60,6 +60,7 @@ class Site:
         """Return why the playbooks must run after a boot."""
         if obstacle := self.restorer.boot():
             return obstacle
+        self.restorer.start_units()
         lack = self.restorer.await_deployed(never)
         return lack.words if lack else ""
 
@@ -214,6 +215,9 @@ def twin_reset(tmp_path):
         site = SimpleNamespace(
             is_current=mock.Mock(return_value=True),
             boot=mock.Mock(return_value=""),
+            reboot=mock.Mock(),
+            start_units=mock.Mock(),
+            await_unaided=mock.Mock(return_value=[]),
             await_deployed=mock.Mock(return_value=lack),
             await_health=mock.Mock(return_value=""),
         )
@@ -286,11 +290,42 @@ def test_a_refused_episode_gets_the_playbooks_once_and_no_second_restore(twin_re
     playbooks.assert_called_once()
 
 
-def test_an_interrupt_is_no_failed_cold_start_and_skips_the_playbooks_except_at_the_end(twin_reset):
+def test_an_interrupt_is_no_failed_cold_start_and_skips_the_playbooks(twin_reset):
     twin, _site, playbooks = twin_reset(COLD, interrupted=lambda: True)
     assert twin.reset("site", {}) == ["it was interrupted"]
     assert completed(twin) == Outcome()
     playbooks.assert_not_called()
-    twin.is_last = True
-    assert twin.reset("site", {}) == []
-    playbooks.assert_called_once()
+
+
+@pytest.mark.parametrize(("lack", "is_stopped", "is_restored"), [(None, 0, 1), (COLD, 0, 0), (None, 1, 0)])
+def test_the_last_reset_never_runs_the_playbooks_and_an_interrupt_skips_it(
+    twin_reset, lack, is_stopped, is_restored
+):
+    twin, site, playbooks = twin_reset(lack)
+    assert twin.reset_at_end(lambda: is_stopped) == is_restored
+    assert site.boot.called != is_stopped
+    playbooks.assert_not_called()
+
+
+def test_the_last_reset_leaves_a_running_site_alone_that_is_known_not_to_boot(twin_reset):
+    twin_reset()[0].boots.note_broken_unit()
+    twin, site, _playbooks = twin_reset()
+    assert not twin.reset_at_end(never)
+    site.boot.assert_not_called()
+
+
+def test_a_watched_boot_starts_no_unit_and_serves_as_the_next_reset_but_not_as_the_next_boot(twin_reset):
+    twin, site, _playbooks = twin_reset()
+    twin.has_just_booted = True
+    twin.boot_unaided()
+    assert (site.boot.call_count, site.start_units.call_count) == (0, 0)
+    twin.boot_unaided()
+    twin.reset("site", {})
+    assert (site.boot.call_count, site.start_units.call_count) == (1, 1)
+
+
+def test_a_fix_is_gone_after_the_next_reset(twin_reset):
+    twin, site, _playbooks = twin_reset()
+    twin.boot_unaided(change=lambda: "")
+    twin.reset("site", {})
+    assert (site.reboot.call_count, site.boot.call_count) == (1, 2)

@@ -12,6 +12,8 @@ from typing import Any
 
 import click
 
+from ....module_utils.lab.paths import LabPaths
+from ...twin import wear
 from ..node_access import login, node_names
 from .examples import Command
 from .options import (
@@ -96,7 +98,10 @@ def ssh(inventory: Path, node: str, command: Sequence[str]) -> None:
     Put `--` before a command that has options.
     """
     inventory = enter_and_name(inventory, only_if_elsewhere=True)
-    os.execvp("ssh", [*login(inventory, node)[0], *(map(shlex.quote, command) if command[1:] else command)])
+    ssh_command, variables = login(inventory, node)
+    if variables.get("testbed_is_twin"):
+        wear.note_use(LabPaths(Path(variables["testbed_state_dir"]), variables["testbed_id"]))
+    os.execvp("ssh", [*ssh_command, *(map(shlex.quote, command) if command[1:] else command)])
 
 
 @click.command("heal", cls=Command, examples={"Heal the project's cluster": "testbed heal"})

@@ -69,9 +69,12 @@ class CellProgress:
             return CellState.NOT_TRIED
         if not self.failed:
             return CellState.PASSED if self.judged and self.suspect is None else CellState.INCONCLUSIVE
-        if sum(bool(episode.outcome.failures) for episode in self._evidence) >= FAILURES_TO_BREAK:
-            return CellState.FAILED
-        return CellState.FAILED_ONCE
+        return CellState.FAILED if self.fresh_failures >= FAILURES_TO_BREAK else CellState.FAILED_ONCE
+
+    @property
+    def fresh_failures(self) -> int:
+        """How many of its failures cannot be due to an earlier cell."""
+        return sum(bool(episode.outcome.failures) for episode in self._evidence)
 
     @property
     def has_passed_since(self) -> bool:

@@ -9,13 +9,12 @@ from typing import Annotated, Literal
 from pydantic import BaseModel, Field
 
 from ...records.kind import Kind
-from .grid_results import MAX_CELLS, UNANSWERED, CellResult, CellState, GridResults
+from .grid_results import MAX_CELLS, NEW, UNANSWERED, CellResult, CellState, GridResults
 
 NOISE_FACTOR = 2
 """An outage varies by up to half its length with where the fault falls between two health checks."""
 NOISE_S = 2.0
 NOISE_WRITES = 50
-NEW = "not tried"
 Change = Literal["", "better", "worse"]
 
 
@@ -32,7 +31,7 @@ def has_answer(cell: CellResult) -> bool:
 
 
 def mark_changes(grid: GridResults, earlier: EarlierGrid) -> None:
-    """Give each cell its `change`. One that fails, and had no answer before, has become worse."""
+    """Give each cell its `change`. One that fails, and had no answer before, counts as worse."""
     before = {cell.id: cell for cell in earlier.cells}
     for cell in filter(has_answer, grid.cells):
         old = before.get(cell.id)

@@ -38,6 +38,8 @@ class CellState(StrEnum):
 
 
 UNANSWERED = (CellState.NOT_TRIED, CellState.INCONCLUSIVE)
+NEW = "not tried"
+"""What a cell `was` if it had no answer before."""
 MARKS = {CellState.FAILED: " ✗", CellState.FAILED_ONCE: " ✗?"}
 _BADNESS = (CellState.PASSED, *UNANSWERED, CellState.FAILED_ONCE, CellState.FAILED)
 
@@ -93,6 +95,11 @@ class CellResult(BaseModel):
     def marked_text(self) -> str:
         """Its text, with the mark of a failure."""
         return self.text + MARKS.get(self.state, "")
+
+    @property
+    def change_words(self) -> str:
+        """How it has changed. A failure without an earlier answer is stored as worse, but is only new."""
+        return "new" if self.was == NEW else self.change
 
     @property
     def has_failed(self) -> bool:

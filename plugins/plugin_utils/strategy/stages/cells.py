@@ -126,13 +126,6 @@ class Cells(ABC):
             return None
         return self._wanted_run(cell)
 
-    def _has_just_failed(self, cell: GridCell) -> bool:
-        """Return whether a cell's failure is new. After a void repeat it waits, as the cause may pass."""
-        progress = self._progress_of(cell)
-        if progress.failed:
-            return not any(run.trial.purpose == "recheck" for run in progress.void)
-        return progress.suspect is not None and len(progress.void) == 1
-
     def _key(self, cell: GridCell) -> CellKey:
         return key_of(cell.hits, self._space)
 

@@ -4,56 +4,117 @@
 
 from __future__ import annotations
 
+from enum import IntEnum, auto
 from typing import NamedTuple
 
+from ....module_utils.fault_variant import BOOTS, COLD
+from ...records.judgement import Doubt
 from ...records.run_options import RunOptions
+from ..budget import INITIAL_RESET_S, Budget
+from ..fault_plan import FaultPlan
+from ..grid.cell_id import CellId
 from ..grid.cell_progress import MAX_VOID_RUNS
 from ..grid.cells import cells_of, plan_of
+from ..grid.columns.cold_start import ColdStart
 from ..grid.columns.column import GridCell
 from ..grid.full_measure import next_measuring_run
-from ..grid.grid_results import CellResult
+from ..grid.grid_results import FAILURES_TO_BREAK, CellResult
 from ..grid.repeats import CellRun
+from ..redeploying import redeploys
+from ..space import Space
 from ..trial import Trial
+from .boots import Boots
 from .cells import Cells, needs_reset
 from .stage import Slot
 
 
+class _Turn(IntEnum):
+    """The groups of runs, in the order in which they get the labs."""
+
+    LIKELY = auto()
+    """The first run of a cell that often fails, and is short."""
+    DECIDING = auto()
+    """The repeat of a cell whose first run has left open whether it fails."""
+    NEW = auto()
+    REPEAT = auto()
+
+
 class _Rank(NamedTuple):
     stops_other_labs: bool
+    costs_playbooks: bool
+    turn: _Turn
+    urgency: int
+    has_no_hint: bool
     is_without_playbooks: bool
     suits_another_lab: bool
-    can_wait: bool
     is_optional: bool
     is_short: bool
     void_runs: int
 
 
 class GridCells(Cells):
-    """Measures every cell in full, in an order that ends soonest.
+    """Measures every cell in full, in an order that finds most, soonest.
 
-    The playbook cells begin at once, as they are long and run one at a time. A lab that is reset anyway gets
-    the other runs that need a reset. The longer cells of each group go first, so that none is left alone at
-    the end. A run that stops the other labs comes last.
+    The cells whose columns have an `urgency` come first, then all other new cells, and then the repeats.
+    Within these turns, the order ends soonest: the playbook cells lead, as they run one at a time, and a lab
+    that is reset anyway gets the runs that need a reset. If resets need the playbooks, all runs that would
+    cause one come after the others. A run that stops the other labs comes last.
     """
+
+    def __init__(
+        self, space: Space, budget: Budget, shard: tuple[int, int], counts_only_fresh_runs: bool, boots: Boots
+    ):
+        super().__init__(space, budget, shard, counts_only_fresh_runs)
+        self._boots = boots
 
     def _may_run(self, slot: Slot) -> bool:
         has_ended_a_run = bool(self._budget.spent_s)
-        return has_ended_a_run or not slot.running
+        return has_ended_a_run or not slot.running_plans("cell")
 
     def _rank(self, cell: GridCell, slot: Slot) -> _Rank:
         has_resets = self._space.profile.resets_system
         progress = self._progress_of(cell)
+        run = self._next_run(cell)
+        turn = self._turn(cell)
+        hinted = [name for boot in self._boots.boots for name in boot.not_restarted]
         return _Rank(
-            stops_other_labs=progress.suspect is not None,
+            stops_other_labs=progress.suspect is not None and bool(run and run.options.runs_alone),
+            costs_playbooks=self._boots.resets_need_playbooks and self._causes_reset(cell, run),
+            turn=turn,
+            urgency=cell.column.urgency(cell, self._space) if turn == _Turn.LIKELY else 0,
+            has_no_hint=not (turn == _Turn.LIKELY and cell.group and cell.group.name in hinted),
             is_without_playbooks=has_resets and not cell.column.runs_playbooks,
-            suits_another_lab=has_resets and needs_reset(cell, self._next_run(cell)) != slot.needs_reset,
-            can_wait=not self._has_just_failed(cell),
+            suits_another_lab=has_resets and needs_reset(cell, run) != slot.needs_reset,
             is_optional=not cell.is_needed,
             is_short=not cell.column.is_long,
             void_runs=len(progress.void),
         )
 
+    def _turn(self, cell: GridCell) -> _Turn:
+        progress = self._progress_of(cell)
+        if progress.judged:
+            # Other failures count as their faults' own only once this one is settled.
+            return _Turn.REPEAT if cell.hits else _Turn.DECIDING
+        if progress.void:
+            is_undecided = progress.void[-1].outcome.void == Doubt.UNDECIDED
+            return _Turn.DECIDING if is_undecided or not cell.hits else _Turn.NEW
+        # A boot of all hosts has shown most of what a reboot of one would.
+        is_covered_by_boot = self._boots_hosts(cell) and self._boots.is_possible
+        return (
+            _Turn.LIKELY if cell.column.urgency(cell, self._space) and not is_covered_by_boot else _Turn.NEW
+        )
+
+    def _boots_hosts(self, cell: GridCell) -> bool:
+        parts = {variant.name: variant.part for variant in self._space.grid_faults}
+        return any(BOOTS in parts[hit.variant] or COLD in parts[hit.variant] for hit in cell.hits)
+
+    def _causes_reset(self, cell: GridCell, run: CellRun | None) -> bool:
+        """Return whether a run needs a reset before it, or after it on a site that cannot boot."""
+        return needs_reset(cell, run) or self._boots_hosts(cell)
+
     def _wanted_run(self, cell: GridCell) -> CellRun | None:
+        if self._boots.settles(cell):
+            return None
         run = next_measuring_run(cell, self._progress_of(cell), self._space)
         if run is None and not cell.hits and self._wants_a_reset():  # the cheapest cell brings that reset
             return CellRun(Trial("recheck", plan_of(cell, self._space)), RunOptions(needs_reset=True))
@@ -61,11 +122,41 @@ class GridCells(Cells):
 
     def _wants_a_reset(self) -> bool:
         runs = len(self._without_fault.judged) + len(self._without_fault.void)
-        if runs > MAX_VOID_RUNS:
+        if runs > MAX_VOID_RUNS or self._boots.findings:
             return False
         return any(cell.column.wants_a_reset(self._space) for cell in cells_of(self._space))
 
     def _result(self, cell: GridCell) -> CellResult:
         result = super()._result(cell)
         cell.column.complete(result, self._space)
+        if isinstance(cell.column, ColdStart):
+            self._boots.complete(result)
         return result
+
+    def _takes_s(self, cell: GridCell, run: CellRun | None) -> float:
+        """Estimate all runs that a cell will probably still have."""
+        usual = plan_of(cell, self._space)
+        is_slow = self._boots.resets_need_playbooks
+        has_reset = self._causes_reset(cell, run) if is_slow else needs_reset(cell, run)
+        takes_s = self.run_s(run.trial.plan if run else usual, has_reset)
+        progress = self._progress_of(cell)
+        if progress.unconfirmed and progress.fresh_failures + 1 < FAILURES_TO_BREAK:
+            takes_s += self.run_s(usual, has_reset=True)
+        return takes_s
+
+    def run_s(self, plan: FaultPlan, has_reset: bool) -> float:
+        """Estimate one run. A plan has only a placeholder for the time of the playbooks."""
+        budget = self._budget
+        run_s = budget.cost_s(plan)
+        for fault in plan.faults:
+            if budget.playbook_s and redeploys(self._space.choices[fault.variant].variant):
+                run_s += budget.playbook_s - fault.for_ms / 1000
+        if has_reset and self._boots.resets_need_playbooks:
+            return run_s + max(budget.reset_s, INITIAL_RESET_S + budget.playbook_s)
+        return run_s + budget.reset_s if has_reset else run_s
+
+    @property
+    def cells_with_resets(self) -> list[CellId]:
+        """The open cells that will cause a reset on a site that cannot boot."""
+        runs = ((cell, self._next_run(cell)) for cell in cells_of(self._space))
+        return [cell.id for cell, run in runs if run and self._causes_reset(cell, run)]

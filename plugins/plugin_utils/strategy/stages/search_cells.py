@@ -63,3 +63,10 @@ class SearchCells(Cells):
 
     def _wanted_run(self, cell: GridCell) -> CellRun | None:
         return next_run(cell, self._progress_of(cell), self._space)
+
+    def _has_just_failed(self, cell: GridCell) -> bool:
+        """Return whether a cell's failure is new. After a void repeat it waits, as the cause may pass."""
+        progress = self._progress_of(cell)
+        if progress.failed:
+            return not any(run.trial.purpose == "recheck" for run in progress.void)
+        return progress.suspect is not None and len(progress.void) == 1

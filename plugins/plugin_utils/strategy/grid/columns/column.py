@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Iterator
+from enum import IntEnum, auto
 from typing import NamedTuple
 
 from .....module_utils.services import PeerGroup
@@ -20,6 +21,17 @@ from ..grid_results import CellResult, Table
 BEFORE_MS = 1500
 MIN_FAULT_MS = 5000
 MIN_AFTER_MS = 3000
+
+
+class Urgency(IntEnum):
+    """The cells that a grid tries first, in this order."""
+
+    NONE = 0
+    NO_FAULT = auto()
+    BOOT = auto()
+    CRASH = auto()
+    ACTIVE_PAUSED = auto()
+    TWO_TAKEOVERS = auto()
 
 
 class CellFault(NamedTuple):
@@ -81,13 +93,13 @@ class Column(ABC):
     title: str
     meaning: str
     place: int
-    """Its number from the left. Cells are first tried in this order, too."""
+    """Its number from the left. Cells that are otherwise alike are tried in this order."""
     former_title = ""
     """The title in its first release, if that was another. Files and `--only` keep it."""
 
     # Its cost
     is_long = False
-    """Whether its cells take much longer than a single fault, so that a grid begins with them."""
+    """Whether its cells take much longer than a single fault, so that none should be left for the end."""
     runs_playbooks = False
     """Whether its cells need a reset and fill the machine, so that only one runs at a time."""
 
@@ -130,6 +142,10 @@ class Column(ABC):
     def arrange(self, faults: list[DrawnFault]) -> list[DrawnFault]:
         """Return the faults of a cell at their final times; they are given one after the other."""
         return faults
+
+    def urgency(self, cell: GridCell, space: Space) -> Urgency:
+        """Return whether a cell is among those that find most for their time."""
+        return Urgency.NONE
 
     def awaits_takeover(self, cell: GridCell, space: Space) -> bool:
         """Return whether a grid should extend the cell's fault until another host has taken over."""

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 from ...space import Space
 from ..cell_id import ALL_HOSTS
-from .column import Column, GridCell
+from .column import Column, GridCell, Urgency
 
 
 class NoFault(Column):
@@ -23,3 +23,7 @@ class NoFault(Column):
     def cells(self, space: Space) -> Iterator[GridCell]:
         """Yield one cell for the whole site."""
         yield GridCell("site", ALL_HOSTS, self, hits=(), is_needed=True)
+
+    def urgency(self, cell: GridCell, space: Space) -> Urgency:
+        """Return the first place, as all other cells wait for its map."""
+        return Urgency.NO_FAULT

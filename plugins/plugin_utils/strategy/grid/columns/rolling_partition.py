@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from .....module_utils.fault_variant import ROUND
 from ...space import Space
 from ..cell_id import Row
-from .column import CellFault, Column, GridCell, variant_for
+from .column import CellFault, Column, GridCell, Urgency, variant_for
 
 MAX_HOSTS = 5
 
@@ -32,3 +32,8 @@ class RollingPartition(Column):
             if len(hosts) > 1:
                 hits = tuple(CellFault(variant, (host,)) for host in [*hosts, hosts[0]])
                 yield GridCell("hosts", Row(tier), self, hits, is_needed=True)
+
+    def urgency(self, cell: GridCell, space: Space) -> Urgency:
+        """Return an early place if the hosts share a floating address, which each then takes over."""
+        holders = space.services.holders.values()
+        return Urgency.TWO_TAKEOVERS if any(hit.nodes[0] in holders for hit in cell.hits) else Urgency.NONE

@@ -6,12 +6,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from .....module_utils.fault_variant import Cell
+from .....module_utils.fault_variant import BOOTS, CRASHES, PAUSES, Cell
+from .....module_utils.services import ACTIVE, STANDBY
 from ...promised_faults import is_requested
 from ...space import Space
 from ..grid_results import Table
 from ..rows import Target, busiest, connection_row, host_targets, unit_targets
-from .column import CellFault, Column, GridCell
+from .column import CellFault, Column, GridCell, Urgency
 
 
 class SingleFault(Column):
@@ -33,6 +34,18 @@ class SingleFault(Column):
             yield GridCell(
                 table, target.row, self, (hit,), is_needed and not target.is_optional, target.group
             )
+
+    def urgency(self, cell: GridCell, space: Space) -> Urgency:
+        """Return an early place for a reboot, a crash, and a pause of the host that has the work."""
+        role = cell.row.role
+        if role == STANDBY:  # it has the same settings as the active host
+            return Urgency.NONE
+        if BOOTS in self.variant.part:
+            return Urgency.BOOT
+        if CRASHES in self.variant.part:
+            return Urgency.CRASH
+        has_the_work = role == ACTIVE or cell.hits[0].nodes[0] in space.services.holders
+        return Urgency.ACTIVE_PAUSED if PAUSES in self.variant.part and has_the_work else Urgency.NONE
 
     def targets(self, space: Space) -> tuple[Table, Iterable[Target]]:
         """Return its table, and what it hits there."""

@@ -1,0 +1,73 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Why a unit, a port or a link is missing after all hosts have booted. Pure."""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+from collections.abc import Collection, Iterator
+
+from . import places
+from .diagnosis import Diagnosis
+from .down_unit import DownUnit
+from .remedies import enabling, packages, run_folder
+
+BOOT_REMEDIES = (enabling, run_folder)
+"""A start limit or a restart policy only follows from a start that fails, and lifting it would not help."""
+HAS_FAILED = ": Failed with result "
+_REFUSAL = re.compile(
+    r"(?i)connection refused|network is unreachable|(could not|unable to|cannot) (resolve|connect)"
+    r"|failed to connect|name resolution|name or service not known|host not found|no such host"
+)
+_NAME = r"[a-z0-9-]+(?:\.[a-z0-9-]+)*\.[a-z]{2,20}"
+_HOST = re.compile(
+    rf"(?i)(?:://|host=|host:? |lookup |resolve |connect to |upstream )['\"]?({_NAME})(?![\w-])"
+    r"|(?<![\w./-])(\d{1,3}(?:\.\d{1,3}){3})(?![\w-]|\.\w)"
+)
+
+
+def diagnose_boot(down: DownUnit, words: str) -> Diagnosis:
+    """Explain a unit that is down after a boot, or lacks something; `words` are a clause on that."""
+    for remedy in BOOT_REMEDIES if not down.is_managed else ():
+        diagnosis: Diagnosis | None = remedy.diagnose(down)
+        if diagnosis:
+            return packages.review(diagnosis, down)
+    return Diagnosis(
+        title=f"{down.name} does not come back after a boot",
+        cause=f"{down.name} after a boot",
+        why=[f"After all hosts have booted at once, {down.scene.shortened(words)}."],
+        log=down.first_error,
+        where=places.of_configuration(down.scene, down.node, down.unit),
+    )
+
+
+def has_failed_to_start(down: DownUnit) -> bool:
+    """Return whether systemd has seen the unit fail, and not merely be too slow."""
+    return any(HAS_FAILED in line.text and "timeout" not in line.text for line in down.lines)
+
+
+def refused_host(down: DownUnit, inside: Collection[str]) -> str:
+    """Return a host outside the twin that the unit could not reach; `inside` has the twin's own names."""
+    for line in down.lines:
+        if _REFUSAL.search(line.text):
+            for host in _hosts_in(line.text):
+                if host not in inside:
+                    return host
+    return ""
+
+
+def _hosts_in(text: str) -> Iterator[str]:
+    for name, address in _HOST.findall(text):
+        if name:
+            yield name.lower()
+        elif _may_be_elsewhere(address):
+            yield address
+
+
+def _may_be_elsewhere(text: str) -> bool:
+    try:
+        address = ipaddress.ip_address(text)
+    except ValueError:
+        return False
+    return not (address.is_loopback or address.is_unspecified)
