@@ -124,6 +124,10 @@ class Scene:
         if not lines:
             return ""
         _is_warning, at_s, node, unit, text = min(lines)
+        return self.quote(node, unit, at_s, text)
+
+    def quote(self, node: str, unit: str, at_s: float, text: str) -> str:
+        """Return a line of a unit's log, with the next one if that follows at once."""
         rest = dropwhile(lambda line: (line.at_s, line.text) != (at_s, text), self.log_of(node, unit))
         soon = (line.text for line in rest if line.at_s <= at_s + AT_ONCE_S and _is_programs_own(line))
         quoted = " | ".join(printable(one, MAX_QUOTED) for one in list(dict.fromkeys(soon))[:2])
