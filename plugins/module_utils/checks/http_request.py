@@ -27,6 +27,9 @@ ID_PLACEHOLDER = "$TESTBED_ID"
 PIECE_BYTES = 2**16
 NONBLOCKING_STREAM = socket.SOCK_STREAM | socket.SOCK_NONBLOCK
 CLOSED = (EOFError, ConnectionResetError, BrokenPipeError)
+REFUSED = os.strerror(errno.ECONNREFUSED)
+BAD_STATUS = "status"
+LACKS_TEXT = "the answer lacks the text of `contains`"
 CROSSING_S = 0.25
 """A close that arrives this soon after a request was probably sent before the server had seen the request."""
 
@@ -62,14 +65,19 @@ def status_error(status: int, wanted: list[int], location: str = "") -> str:
     if is_wanted:
         return ""
     if status // 100 == 3 and location:
-        return f"status {status}, a redirect to {location[:200]}"
-    return f"status {status}"
+        return f"{BAD_STATUS} {status}, a redirect to {location[:200]}"
+    return f"{BAD_STATUS} {status}"
 
 
 def answer_error(request: Request, answer: HttpAnswer) -> str:
     """Return why a whole answer is a failure; empty if it is none. Pure."""
     error = status_error(answer.status, request["status"], answer.headers.get("location", ""))
-    return error or ("" if answer.has_wanted_text else "the answer lacks the text of `contains`")
+    return error or ("" if answer.has_wanted_text else LACKS_TEXT)
+
+
+def is_wrong_answer(error: str) -> bool:
+    """Return whether a request with this error has got a whole answer. A history has only the text. Pure."""
+    return error == LACKS_TEXT or error.startswith(f"{BAD_STATUS} ")
 
 
 def with_id(request: Request, testbed_id: str) -> Request:

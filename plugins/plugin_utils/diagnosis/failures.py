@@ -8,6 +8,8 @@ from collections.abc import Iterable, Sequence
 
 from ...module_utils.words import counted
 from ..judge.evictions import eviction_hint
+from ..judge.holdings import overlaps
+from ..judge.outages import longest
 from ..records.judgement import (
     LOAD_FAILS,
     LOST_WRITES,
@@ -24,7 +26,9 @@ from ..records.kind import Kind
 from . import places
 from .diagnosis import Diagnosis, Topic
 from .down_unit import DownUnit, end_words, never_came_back, stayed_down
-from .outages import diagnose_outage, hit_configuration
+from .failed_requests import requests_in
+from .lasting import was_down_throughout
+from .outages import EDGE_S, diagnose_outage, hit_configuration
 from .remedies import REMEDIES, packages
 from .scene import Scene
 
@@ -93,12 +97,33 @@ def _of_server(scene: Scene, kind: str, judgement: Judgement) -> Diagnosis | Non
 
 
 def _of_outage(scene: Scene) -> Diagnosis | None:
-    """Explain an outage. If it lasted until a heal started a unit, that unit comes first."""
-    outage = diagnose_outage(scene)
-    has_reached_heal = any(one.until_heal for one in scene.results.outages)
-    if outage and has_reached_heal and (unit := _in_systemd(list(stayed_down(scene)))):
-        return unit.model_copy(update={"why": [*unit.why[-1:], *outage.why[-1:]]})
-    return outage
+    """Explain an outage. If it ended when a heal started a unit, that unit comes first."""
+    outage = longest(scene.results.outages)
+    if outage is None:
+        return None
+    diagnosis = diagnose_outage(scene, outage)
+    if not outage.until_heal or outage.began_before:
+        return diagnosis
+    down = [one for one in stayed_down(scene) if was_down_throughout(one, outage.from_s, outage.to_s)]
+    if unit := _in_systemd(down):
+        return unit.model_copy(update={"why": [*unit.why[-1:], requests_in(scene, outage).seen]})
+    return diagnosis
+
+
+def _down_while_both_held(scene: Scene, judgement: Judgement) -> list[DownUnit]:
+    """Return the units of two holders that stayed down, if the heal that started them left one holder."""
+    from_s = judgement.at_s or 0.0
+    down = []
+    for overlap in overlaps(scene.results.holdings):
+        period = overlap.period
+        if overlap.address != judgement.subject or not period.from_s <= from_s <= period.to_s:
+            continue
+        for unit in stayed_down(scene):
+            has_reached_heal = period.to_s + EDGE_S >= unit.until_s
+            is_on_holder = unit.node in judgement.nodes
+            if is_on_holder and has_reached_heal and was_down_throughout(unit, from_s, period.to_s):
+                down.append(unit)
+    return down
 
 
 def _of_two_holders(scene: Scene, judgement: Judgement) -> Diagnosis:
@@ -106,8 +131,7 @@ def _of_two_holders(scene: Scene, judgement: Judgement) -> Diagnosis:
     seen = scene.shortened(judgement.summary)
     first_s = min((fault.start_s for fault in scene.plan.faults), default=scene.plan.duration_s)
     is_from_the_start = (judgement.at_s or 0.0) < first_s
-    down = [one for one in stayed_down(scene) if one.node in judgement.nodes]
-    if not is_from_the_start and (unit := _in_systemd(down)):
+    if not is_from_the_start and (unit := _in_systemd(_down_while_both_held(scene, judgement))):
         return unit.model_copy(update={"why": [*unit.why[-1:], seen]})
     return Diagnosis(
         title=f"Two hosts have {address} at once",
@@ -117,7 +141,7 @@ def _of_two_holders(scene: Scene, judgement: Judgement) -> Diagnosis:
             "No fault was needed for that." if is_from_the_start else "No fault kept them apart then.",
         ],
         log=scene.first_error(scene.units_on(*judgement.nodes)),
-        where=places.of_word(scene, judgement.nodes[0], [address]),
+        where=places.of_address(scene, judgement.nodes[0], address),
         topic=Topic.TWO_HOLDERS,
     )
 

@@ -1,22 +1,25 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Why requests have failed for too long. Pure."""
+"""Why requests have failed for too long. Pure.
+
+A fact is named as the cause only if it has lasted as long as the outage. Otherwise the diagnosis follows a
+request to the last hop that has failed.
+"""
 
 from __future__ import annotations
 
-from collections import Counter
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
-from ...module_utils.load.schedule import NS
-from ..inputs.printable import printable
-from ..inputs.secrets import text_without_secrets
-from ..judge.outages import longest, shares_of_load
+from ...module_utils.words import listed
 from ..records.outage import Holding, Outage
 from ..records.plan_faults import PlannedFault
 from ..records.site_map import Flow
 from ..site_map.roles import is_in
 from . import places
 from .diagnosis import Diagnosis, Topic
+from .failed_requests import FailedRequests, requests_in
+from .lasting import explains, out_until_s
+from .request_path import FailedHop, behind_entrance, last_failed_hop
 from .scene import Scene
 
 NEARLY_ALL = 0.9
@@ -33,69 +36,52 @@ class _Case:
     outage: Outage
     fault: PlannedFault
     node: str
-    seen: str
-    """A sentence on the requests that failed or were slow."""
+    requests: FailedRequests
+    out_until_s: float
+    """Until when the fault kept what it had hit from working."""
+    failed_hop: FailedHop | None
 
     @property
     def hit_units(self) -> list[str]:
         """The units at which the fault was aimed; none if it hit the whole host."""
         return self.scene.hit_units(self.fault, self.node)
 
+    @property
+    def was_out_throughout(self) -> bool:
+        """Whether what the fault has hit was out for as long as the outage lasted."""
+        return explains(self.outage, self.out_until_s)
 
-def diagnose_outage(scene: Scene) -> Diagnosis | None:
-    """Explain the longest outage of a run; None if it had none."""
-    outage = longest(scene.results.outages)
-    if outage is None:
-        return None
-    _share, seen = _requests_in(scene, outage)
+
+def diagnose_outage(scene: Scene, outage: Outage) -> Diagnosis:
+    """Explain an outage of a run."""
+    requests = requests_in(scene, outage)
+    hop = last_failed_hop(scene, outage)
     if outage.began_before or not (outage.during or outage.after):
-        return Diagnosis(title="The site fails without any fault", why=[seen])
-    fault = scene.plan.fault(outage.during[-1] if outage.during else outage.after)
+        return _with_hop(scene, Diagnosis(title="The site fails without any fault", why=[requests.seen]), hop)
     if outage.after:
-        return _after_the_heal(scene, outage, seen)
-    case = _Case(scene, outage, fault, scene.hit_node(fault), seen)
-    return _of_floating_address(case) or _of_balancer(case) or _of_single_host(case) or _as_seen(case)
+        return _with_hop(scene, _after_the_heal(scene, outage, requests.seen), hop)
+    fault = scene.plan.fault(outage.during[-1])
+    node = scene.hit_node(fault)
+    case = _Case(scene, outage, fault, node, requests, out_until_s(scene, fault, outage), hop)
+    if diagnosis := _of_floating_address(case):
+        return diagnosis
+    if diagnosis := _of_balancer(case) or _of_single_host(case):
+        return diagnosis
+    relief = _early_relief(case)
+    return _after_relief(case, relief) if relief else _as_seen(case)
 
 
-def _requests_in(scene: Scene, outage: Outage, of_whole_load: bool = False) -> tuple[float, str]:
-    """Return the share of an outage's requests that failed or were slow, and a sentence on them.
-
-    An outage is about either the new or the kept connections of a load; the whole load has both.
-    """
-    clients = [client for client, title in shares_of_load(scene.plan).items() if title == outage.load]
-    title = outage.load
-    if of_whole_load and title:
-        parts = [part for part in scene.plan.load if part.is_url]
-        title = next(part.name for part in parts if part.clients[0].name in clients)
-        clients = [part.clients[0].name for part in parts if part.name == title]
-    slow = f"took over {scene.plan.outage.slow_s:g} s"
-    problems = Counter[str]()
-    due = 0
-    for operation in scene.records.operations:
-        is_of_load = not outage.load or operation.client in clients
-        if not (is_of_load and outage.from_s <= operation.intended_ns / NS <= outage.to_s):
-            continue
-        due += 1
-        if not operation.answered:
-            problems[operation.error or "no answer"] += 1
-        elif ((operation.complete_ns or 0) - operation.intended_ns) / NS > scene.plan.outage.slow_s:
-            problems[slow] += 1
-    length = outage.length_words("at least")
-    if not problems:
-        return 1.0, f"The load was held up for {length}."
-    share = problems.total() / due
-    ((problem, count),) = problems.most_common(1)
-    how_many = "All" if problems.total() == due else f"{min(round(100 * share), 99)} % of the"
-    requests = f"requests ({title})" if title else "requests"
-    if problem == slow:
-        return (
-            share,
-            f"{how_many} {requests} {slow}{' or failed' if len(problems) > 1 else ''}, for {length}.",
-        )
-    failed = "failed or were slow" if slow in problems else "failed"
-    mostly = "" if count == problems.total() else "most often: "
-    error = printable(text_without_secrets(problem), 100)
-    return share, f"{how_many} {requests} {failed} for {length} ({mostly}{error})."
+def _with_hop(scene: Scene, diagnosis: Diagnosis, hop: FailedHop | None) -> Diagnosis:
+    """Return a diagnosis without a cause, with the log and the tasks of the last hop that has failed."""
+    if hop is None:
+        return diagnosis
+    name = f"{scene.label(hop.node, hop.unit)} on {scene.names(hop.node)}"
+    update = {
+        "why": [*diagnosis.why, f"The last unit on the request path that logged errors then is {name}."],
+        "log": scene.quote(hop.node, hop.unit, hop.line.at_s, hop.line.text),
+        "where": places.first_few([*places.of_configuration(scene, hop.node, hop.unit), *diagnosis.where]),
+    }
+    return diagnosis.model_copy(update=update)
 
 
 def _after_the_heal(scene: Scene, outage: Outage, seen: str) -> Diagnosis:
@@ -107,9 +93,71 @@ def _after_the_heal(scene: Scene, outage: Outage, seen: str) -> Diagnosis:
     return Diagnosis(
         title="The site goes down after the fault has ended",
         why=[f"{why}.", seen],
-        where=places.of_word(scene, moves[-1].node, [moves[-1].address]) if moves else [],
+        where=places.of_address(scene, moves[-1].node, moves[-1].address) if moves else [],
         topic=Topic.SLOW_FAILOVER,
     )
+
+
+def _early_relief(case: _Case) -> str:
+    """Return a sentence on what made up for the fault long before the outage ended; empty if nothing did."""
+    scene = case.scene
+    start_s = scene.window(case.fault)[0]
+    running = "The fault was over"
+    if case.hit_units:
+        units = listed([scene.label(case.node, unit) for unit in case.hit_units])
+        running = f"{units} on {scene.names(case.node)} was running"
+    reliefs = [(case.out_until_s, running)]
+    for flow in _entrances_hit(case):
+        if successor := _successor(case, flow):
+            reliefs.append((successor.from_s, f"{scene.names(successor.node)} had taken {flow.via} over"))
+    takeover = scene.records.maps.takeover if scene.records.maps else None
+    if takeover and takeover.host:
+        reliefs.append((start_s + takeover.after_s, f"{scene.names(takeover.host)} had taken over"))
+    at_s, words = min(reliefs)
+    if explains(case.outage, at_s):
+        return ""
+    if at_s <= start_s:
+        return f"{words} from the start."
+    return f"{words} after {at_s - start_s:.1f} s."
+
+
+def _after_relief(case: _Case, relief: str) -> Diagnosis:
+    """Explain an outage that has outlasted its trigger, by the last hop that has failed."""
+    scene = case.scene
+    diagnosis = Diagnosis(title="The outage lasts longer than its trigger", why=[relief, case.requests.seen])
+    if case.failed_hop:
+        return _with_hop(scene, diagnosis, case.failed_hop)
+    diagnosis.why.append("No unit on the request path logged an error then.")
+    where = hit_configuration(scene, case.fault)  # a unit may run long before it serves
+    behind = behind_entrance(scene)
+    if case.requests.were_answered and behind:
+        names = listed([scene.label(hop.nodes[0], hop.unit) for hop in behind])
+        diagnosis.why.append(f"The requests got answers, and their next hop is {names}.")
+        where = [*places.of_configuration(scene, behind[0].nodes[0], behind[0].unit), *where]
+    diagnosis.where = places.first_few(where)
+    return diagnosis
+
+
+def _entrances_hit(case: _Case) -> list[Flow]:
+    """Return the load's flows to a floating address that the hit node had when the fault came."""
+    flows = (flow for flow in case.scene.site_map.flows if flow.is_load and flow.via)
+    return [flow for flow in flows if _held(case, flow)]
+
+
+def _held(case: _Case, entrance: Flow) -> Holding | None:
+    """Return the period in which the hit node had an address, if it had that when the fault came."""
+    start_s = case.scene.window(case.fault)[0]
+    own = (one for one in case.scene.results.holdings if (one.address, one.node) == (entrance.via, case.node))
+    return next((one for one in own if one.from_s <= start_s <= one.to_s + EDGE_S), None)
+
+
+def _successor(case: _Case, entrance: Flow) -> Holding | None:
+    """Return the first period in which another host had an address, during both the fault and the outage."""
+    start_s, end_s = case.scene.window(case.fault)
+    until_s = min(case.outage.to_s, end_s)
+    holdings = (one for one in case.scene.results.holdings if one.address == entrance.via)
+    others = (one for one in holdings if one.node != case.node)
+    return next((one for one in others if one.to_s > start_s and one.from_s < until_s), None)
 
 
 def _of_floating_address(case: _Case) -> Diagnosis | None:
@@ -117,35 +165,36 @@ def _of_floating_address(case: _Case) -> Diagnosis | None:
 
     The address has to move only if the fault has hit the entrance: the whole host, or the unit that answers.
     """
-    scene = case.scene
-    start_s, end_s = scene.window(case.fault)
-    until_s = min(case.outage.to_s, end_s)
-    for flow in (flow for flow in scene.site_map.flows if flow.is_load and flow.via):
-        holdings = [one for one in scene.results.holdings if one.address == flow.via]
-        own = (one for one in holdings if one.node == case.node)
-        held = next((one for one in own if one.from_s <= start_s <= one.to_s + EDGE_S), None)
-        if held is None:
-            continue
-        others = (one for one in holdings if one.node != case.node)
-        if successor := next((one for one in others if one.to_s > start_s and one.from_s < until_s), None):
-            return _of_takeover(case, flow, successor)
-        if not case.hit_units or flow.callee.unit in case.hit_units:
+    for flow in _entrances_hit(case):
+        if successor := _successor(case, flow):
+            # No takeover helps if the requests also need a unit that only the hit host has.
+            return _of_single_host(case) or _of_takeover(case, flow, successor)
+        held = _held(case, flow)
+        if held and (not case.hit_units or flow.callee.unit in case.hit_units):
             return _without_takeover(case, held)
     return None
 
 
-def _without_takeover(case: _Case, held: Holding) -> Diagnosis:
+def _without_takeover(case: _Case, held: Holding) -> Diagnosis | None:
+    """Explain an outage in which the address has not moved; None if its holder served again much sooner."""
     scene = case.scene
+    unserved_until_s = case.out_until_s
+    if held.to_s < case.outage.to_s:  # nothing answers until some host has the address again
+        later = (one for one in scene.results.holdings if one.address == held.address)
+        taken_s = min((one.from_s for one in later if one.to_s > held.to_s), default=case.outage.to_s)
+        unserved_until_s = max(unserved_until_s, taken_s)
+    if not explains(case.outage, unserved_until_s):
+        return None
     has_kept = held.to_s + EDGE_S >= min(case.outage.to_s, scene.window(case.fault)[1])
     what = f"{scene.names(held.node)} {'kept' if has_kept else 'lost'} {held.address}"
     return Diagnosis(
         title=f"No other host takes {held.address} over",
         cause=f"{held.address} does not move",
-        why=[f"{what} {scene.during(case.fault)}, and no other host took it.", case.seen],
+        why=[f"{what} {scene.during(case.fault)}, and no other host took it.", case.requests.seen],
         log=scene.first_error(scene.units_on(held.node), scene.window(case.fault)[0])
         if case.hit_units
         else "",
-        where=places.of_word(scene, held.node, [held.address]),
+        where=places.of_address(scene, held.node, held.address),
         topic=Topic.ADDRESS_STAYS,
     )
 
@@ -155,27 +204,42 @@ def _of_takeover(case: _Case, entrance: Flow, successor: Holding) -> Diagnosis |
     scene = case.scene
     start_s = scene.window(case.fault)[0]
     host = scene.names(successor.node)
-    where = places.of_word(scene, successor.node, [successor.address])
+    where = places.of_address(scene, successor.node, successor.address)
     took = f"{host} took {successor.address} over after {successor.from_s - start_s:.1f} s"
     if successor.from_s < start_s:
         took = f"{host} already had {successor.address} too"
     if not case.outage.is_cut_short:
-        if successor.from_s - start_s < case.outage.length_s / 2:
+        if not explains(case.outage, successor.from_s):
             return None
         return Diagnosis(
             title="A failover takes too long",
-            why=[f"{took}.", case.seen],
+            why=[f"{took}.", case.requests.seen],
             where=where,
             topic=Topic.SLOW_FAILOVER,
         )
+    if not _is_to_blame(case, successor):
+        return None
     return Diagnosis(
         title=f"The standby takes {successor.address} over, but does not serve",
         cause=f"{successor.address} moves in vain",
-        why=[f"{took}{_about_successor(case, entrance, successor)}.", case.seen],
+        why=[f"{took}{_about_successor(case, entrance, successor)}.", case.requests.seen],
         log=scene.first_error(scene.units_on(successor.node), start_s),
         where=where,
         topic=Topic.BAD_TAKEOVER,
     )
+
+
+def _is_to_blame(case: _Case, successor: Holding) -> bool:
+    """Return whether an outage that went on after a takeover lay with the new holder, and not behind it."""
+    if not explains(case.outage, successor.to_s):
+        return False
+    hop = case.failed_hop
+    has_failed_behind = hop is not None and not hop.is_entrance
+    if not case.requests.were_answered:
+        # Any hop may complain once, about the connections that the takeover has broken.
+        return not (hop and has_failed_behind and explains(case.outage, hop.until_s))
+    # The new holder answers. It is only to blame if the site serves as soon as the old one is back.
+    return not has_failed_behind and not case.outage.until_end and case.was_out_throughout
 
 
 def _about_successor(case: _Case, entrance: Flow, successor: Holding) -> str:
@@ -193,15 +257,17 @@ def _about_successor(case: _Case, entrance: Flow, successor: Holding) -> str:
 
 def _of_balancer(case: _Case) -> Diagnosis | None:
     """Explain an outage of some requests, if another host spreads them over the hit one and further ones."""
+    if not case.was_out_throughout:
+        return None
     scene = case.scene
     way = [flow for flow in scene.site_map.flows if flow.grows and flow.caller.host and not flow.is_load]
     # If new and kept connections take turns, so may the hosts, and one kind then always meets the same host.
-    share, seen = _requests_in(scene, case.outage, of_whole_load=True)
+    requests = requests_in(scene, case.outage, of_whole_load=True)
     for flow in (flow for flow in way if flow.callee.host == case.node != flow.caller.host):
         caller = flow.caller
         alike = (one for one in way if (one.caller.host, one.callee.unit) == (caller.host, flow.callee.unit))
         hosts = sorted({one.callee.host for one in alike})
-        if len(hosts) == 1 or share >= NEARLY_ALL:
+        if len(hosts) == 1 or requests.share >= NEARLY_ALL:
             continue
         # The map does not know the program behind short connections of root.
         balancer = scene.label(caller.host, caller.unit) if caller.unit else scene.names(caller.host)
@@ -212,9 +278,11 @@ def _of_balancer(case: _Case) -> Diagnosis | None:
             cause=f"{balancer} to {backend}",
             why=[
                 f"{balancer} spreads the requests over {backend} on {scene.names(*hosts)}.",
-                _with_time(replace(case, seen=seen)),
+                _with_time(case, requests),
             ],
-            where=places.of_word(scene, caller.host, [address, case.node]),
+            where=places.of_word(
+                scene, caller.host, [address, case.node], [caller.unit] if caller.unit else []
+            ),
             topic=Topic.SHARE_FAILS,
         )
     return None
@@ -222,6 +290,8 @@ def _of_balancer(case: _Case) -> Diagnosis | None:
 
 def _of_single_host(case: _Case) -> Diagnosis | None:
     """Explain an outage of a unit on the way of the requests that runs on only one host."""
+    if not case.was_out_throughout:
+        return None
     scene = case.scene
     for group in scene.plan.site.peer_groups:
         is_hit = list(group.nodes) == [case.node] and (not case.hit_units or group.unit in case.hit_units)
@@ -234,7 +304,7 @@ def _of_single_host(case: _Case) -> Diagnosis | None:
                 cause=f"only one {name}",
                 why=[
                     f"Requests go to {name}, which runs only on {scene.names(case.node)}.",
-                    _with_time(case),
+                    _with_time(case, case.requests),
                 ],
                 topic=Topic.SINGLE_HOST,
             )
@@ -242,8 +312,10 @@ def _of_single_host(case: _Case) -> Diagnosis | None:
 
 
 def _as_seen(case: _Case) -> Diagnosis:
+    """Describe an outage that has lasted as long as the fault's target was out."""
     scene = case.scene
-    why = [_with_time(case)]
+    hop = case.failed_hop
+    why = [_with_time(case, case.requests)]
     takeover = scene.records.maps.takeover if scene.records.maps else None
     if takeover and takeover.host:
         why.append(f"{scene.names(takeover.host)} took over after {takeover.after_s:.0f} s.")
@@ -254,14 +326,15 @@ def _as_seen(case: _Case) -> Diagnosis:
         if case.outage.is_cut_short
         else "An outage is too long",
         why=why,
+        log=scene.quote(hop.node, hop.unit, hop.line.at_s, hop.line.text) if hop else "",
         where=hit_configuration(scene, case.fault),
         topic=Topic.SLOW_FAILOVER,
     )
 
 
-def _with_time(case: _Case) -> str:
+def _with_time(case: _Case, requests: FailedRequests) -> str:
     when = case.scene.during(case.fault)
-    return f"{when[0].upper()}{when[1:]}, {case.seen[0].lower()}{case.seen[1:]}"
+    return f"{when[0].upper()}{when[1:]}, {requests.seen[0].lower()}{requests.seen[1:]}"
 
 
 def hit_configuration(scene: Scene, fault: PlannedFault) -> list[str]:

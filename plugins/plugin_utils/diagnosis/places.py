@@ -13,6 +13,8 @@ from ..records.origins import Origin
 from .scene import Scene
 
 MAX_PLACES = 3
+NO_SETTINGS = (".pem", ".crt", ".key", ".html", ".http", ".htpasswd")
+"""The endings of certificates, keys and pages, which lie among a unit's settings."""
 
 
 def of_settings(scene: Scene, node: str, unit: str) -> list[str]:
@@ -40,23 +42,52 @@ def of_start(scene: Scene, node: str, unit: str) -> list[str]:
 def of_configuration(scene: Scene, node: str, unit: str) -> list[str]:
     """Return the tasks that wrote files in /etc under a unit's name, or else those of its settings."""
     own = [one for one in _on(scene, node, "wrote") if _configures(one, unit)]
-    return _lines(sorted(own, key=lambda one: not one.source)) or of_settings(scene, node, unit)
+    own.sort(key=lambda one: _unlikeliness(one, unit))
+    return _lines(own) or of_settings(scene, node, unit)
 
 
-def of_word(scene: Scene, node: str, words: Sequence[str]) -> list[str]:
-    """Return the tasks that wrote files with an address or a name; the configuration of a unit first."""
+def _unlikeliness(origin: Origin, unit: str) -> tuple[bool, int, bool]:
+    """Rank a file: settings first, then those that are named most like the unit, and then templates."""
+    file_words = set(_words(origin.name.rpartition("/")[2]))
+    shared = file_words.intersection(_words(short_name(unit)))
+    # Of two units that share a folder, the one with the further word has the file with that word.
+    likeness = len(shared) + len(shared - {_first_word(unit)})
+    return origin.name.endswith(NO_SETTINGS), -likeness, not origin.source
+
+
+def of_address(scene: Scene, node: str, address: str) -> list[str]:
+    """Return the tasks that wrote files with a floating address.
+
+    A unit that gets requests only listens on the address. So the likeliest to move it is any other.
+    """
+    called = {flow.callee.unit for flow in scene.site_map.flows if flow.grows}
+    others = [unit for unit in scene.plan.logs.units_on(node) if unit not in called]
+    return of_word(scene, node, [address], others)
+
+
+def of_word(scene: Scene, node: str, words: Sequence[str], suspects: Sequence[str]) -> list[str]:
+    """Return the tasks that wrote files with an address or a name.
+
+    The configuration of the units that are `suspects` comes first, and then that of any other unit.
+    """
     mentions = scene.facts.get(node, HostFacts()).mentions
     word_in = {path: word for word in reversed(words) for path in mentions.get(word, ())}
     units = scene.plan.logs.units_on(node)
     having = [one for one in _on(scene, node, "wrote") if one.name in word_in and one.name != "/etc/hosts"]
     having.sort(key=lambda one: not any(_configures(one, unit) for unit in units))
-    return list(dict.fromkeys(f"{_line(one)}, which has {word_in[one.name]}" for one in having))[:MAX_PLACES]
+    having.sort(key=lambda one: not any(_configures(one, unit) for unit in suspects))
+    return first_few(f"{_line(one)}, which has {word_in[one.name]}" for one in having)
 
 
 def of_folder(scene: Scene, node: str, folder: str) -> list[str]:
     """Return the task that created a folder in /run."""
     own = (one for one in _on(scene, node, "created") if one.name.removeprefix("/var").rstrip("/") == folder)
     return _lines(own)
+
+
+def first_few(lines: Iterable[str]) -> list[str]:
+    """Return as many different lines as a finding shows."""
+    return list(dict.fromkeys(lines))[:MAX_PLACES]
 
 
 def _on(scene: Scene, node: str, *verbs: str) -> list[Origin]:
@@ -67,8 +98,12 @@ def _usual_path(path: str) -> str:
     return path.removeprefix("/usr") if path.startswith("/usr/lib/") else path
 
 
+def _words(name: str) -> list[str]:
+    return re.split(r"[^A-Za-z0-9]", name)
+
+
 def _first_word(name: str) -> str:
-    return re.split(r"[^A-Za-z0-9]", name, maxsplit=1)[0]
+    return _words(name)[0]
 
 
 def _configures(origin: Origin, unit: str) -> bool:
@@ -76,7 +111,7 @@ def _configures(origin: Origin, unit: str) -> bool:
 
 
 def _lines(origins: Iterable[Origin]) -> list[str]:
-    return list(dict.fromkeys(map(_line, origins)))[:MAX_PLACES]
+    return first_few(map(_line, origins))
 
 
 def _line(origin: Origin) -> str:

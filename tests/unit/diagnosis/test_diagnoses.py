@@ -9,10 +9,18 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.agent.unit_facts import shipped_lines
+from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis import places
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagnosis import Remedy, Topic
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.failures import diagnose
+from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.lasting import lasted
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.remedies.restart_policy import (
     restarts_after,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.request_path import (
+    LOAD,
+    Hop,
+    last_first,
+    reached_from,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.scene import Scene
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import parse_model
@@ -88,7 +96,8 @@ def scene(fault, kind, *, subject="own", nodes=("web1",), system=None, **parts):
         ledger=parts.get("ledger", []),
         exits={"web1": NodeExits(exits=exits, oom_kills=[], unrecorded=[])},
         operations=[
-            operation(number, number % parts.get("fails_every", 1) == 0) for number in range(20, 120)
+            operation(number, number % parts.get("fails_every", 1) == 0, parts.get("error", "status 503"))
+            for number in range(20, 200)
         ],
         maps=RunMaps(baseline=known, before=known),
     )
@@ -98,14 +107,18 @@ def scene(fault, kind, *, subject="own", nodes=("web1",), system=None, **parts):
     facts = dict.fromkeys(["lb1", "lb2"], HostFacts(mentions=mentions))
     facts["web1"] = HostFacts(units={NGINX: nginx}, run_folders=["lock"])
     lines = [LogLine(3.0, "web1", text, level_of(text)) for text in parts.get("log", [])]
-    return Scene(
-        plan, results, records, known, facts, ORIGINS, lambda node, _unit: lines if node == "web1" else []
-    )
+
+    def log_of(node, unit):
+        journal = parts.get("journals", {}).get(f"{node}/{unit.removesuffix('.service')}", [])
+        own = [LogLine(at_s, node, text, level_of(text)) for at_s, text in journal]
+        return own or (lines if node == "web1" else [])
+
+    return Scene(plan, results, records, known, facts, parts.get("origins", ORIGINS), log_of)
 
 
-def operation(number, has_failed):
+def operation(number, has_failed, error):
     at_ns = number * 10**8
-    end = ("fail", "status 503") if has_failed else ("ok", None)
+    end = ("fail", error) if has_failed else ("ok", None)
     return Operation("g", number, 0, "c", "run", "", None, at_ns, at_ns + 1000, at_ns, None, *end, "main")
 
 
@@ -308,7 +321,7 @@ def test_an_address_is_not_blamed_if_the_fault_hit_no_entrance_or_it_moved_in_ti
         of_balancer([holding("lb1")], unit="keepalived"),
         of_balancer(moved, ended),
     ):
-        assert (found.cause, FLOATING in " ".join(found.why)) == ("", False)
+        assert (found.cause, FLOATING in " ".join([found.title, *found.where])) == ("", False)
 
 
 def test_a_takeover_that_does_not_help_says_what_sets_the_new_holder_apart():
@@ -383,6 +396,163 @@ def test_two_holders_before_any_fault_are_said_to_need_none():
     early, late = (diagnosis_of(CRASH, "two holders", at_s=at_s, **keys) for at_s in (0.0, 13.0))
     assert (early.why[1], early.cause) == ("No fault was needed for that.", late.cause)
     assert late.why[1] != early.why[1]
+
+
+LONG = Outage(from_s=2, to_s=20, proved_s=18, during=["one"], until_end=True)
+LONG_AFTER_HEAL = LONG.model_copy(update={"until_heal": True})
+ENDED = Outage(from_s=2, to_s=11, proved_s=9, during=["one"])
+MOVED = [holding("lb1", to_s=3), holding("lb2", 3)]
+STAYED_DOWN = {"stayed_down": {"web1": [NGINX]}, "exits": [KILLED], "nginx": {"Restart": "no"}}
+TIMEOUT = "no answer within 2 s"
+
+
+def after_kill(unit, node, started_s, outage=LONG, journals=None, **keys):
+    """Return the diagnosis of an outage after a crash that systemd has repaired."""
+    journals = {f"{node}/{unit}": [(started_s, f"Started {unit}.service - A server.")], **(journals or {})}
+    fault = {**CRASH, "unit": unit, "nodes": [node]}
+    return diagnosis_of(fault, "outage", outages=[outage], journals=journals, **keys)
+
+
+def test_an_address_that_stays_is_the_cause_only_while_its_holder_does_not_serve():
+    stays = {"holdings": [holding("lb1")]}
+    assert after_kill("haproxy", "lb1", 19, **stays).topic == Topic.ADDRESS_STAYS
+    assert after_kill("haproxy", "lb1", 4.5, error="Connection refused", **stays).topic == Topic.ADDRESS_STAYS
+    assert after_kill("haproxy", "lb1", 4.5, holdings=[holding("lb1", to_s=3)]).topic == Topic.ADDRESS_STAYS
+    found = after_kill("haproxy", "lb1", 4.5, **stays)
+    assert (found.cause, found.topic) == ("", None)
+    assert found.why == [
+        "haproxy on lb1 was running after 2.5 s.",
+        "All requests failed for at least 18.0 s (status 503).",
+        "No unit on the request path logged an error then.",
+        "The requests got answers, and their next hop is nginx.",
+    ]
+    assert found.where == [f"web.yml:2 wrote {DROP_IN} from own.j2", "lb.yml:3 wrote /etc/haproxy/a.cfg"]
+
+
+def test_the_last_hop_that_has_failed_is_quoted_also_on_a_standby():
+    journals = {"lb2/haproxy": [(5, "[ALERT] no server")], "lb1/keepalived": [(3, "ERROR: off the path")]}
+    found = after_kill("haproxy", "lb1", 4.5, journals=journals)
+    assert (found.log, found.where) == (
+        "haproxy on lb2: [ALERT] no server",
+        ["lb.yml:3 wrote /etc/haproxy/a.cfg"],
+    )
+    journals["web2/nginx"] = [(6, "[error] upstream timed out")]
+    assert after_kill("haproxy", "lb1", 4.5, journals=journals).log.startswith("nginx on web2: ")
+    journals["cache1/redis"] = [(7, "ERROR: read only")]
+    assert after_kill("haproxy", "lb1", 4.5, journals=journals).log == "redis on cache1: ERROR: read only"
+
+
+def test_a_request_is_followed_through_short_connections_and_a_balancer_that_it_passes_twice():
+    journals = {"lb1/haproxy": [(4.5, "Started haproxy.service.")]}
+    failed = scene(
+        {**CRASH, "unit": "haproxy", "nodes": ["lb1"]}, "outage", outages=[LONG], journals=journals
+    )
+    failed.site_map.flows[1:] = [
+        request("lb1/haproxy", "cache1/redis", "6379"),
+        request("lb1/", "web1/nginx"),
+        request("web1/nginx", "lb1/haproxy", "6379"),
+    ]
+    assert "web.yml" in diagnose(failed, ["outage"])["outage"].where[0]
+    journals["lb1/haproxy"].append((5, "[WARNING] Server redis/cache1 is DOWN"))
+    assert diagnose(failed, ["outage"])["outage"].log.endswith("is DOWN")
+    journals["web1/nginx"] = [(6, "[error] no answer from the cache")]
+    assert diagnose(failed, ["outage"])["outage"].log.startswith("nginx on web1")
+
+
+def test_a_hop_has_not_failed_for_what_it_logs_anyway_or_after_the_outage():
+    journals = {
+        "cache1/redis": [(1, "WARNING: 5 slow keys"), (7, "WARNING: 6 slow keys"), (15, "ERROR: late")]
+    }
+    assert after_kill("haproxy", "lb1", 2.5, ENDED, journals).log == ""
+
+
+def test_a_failover_is_called_slow_only_if_the_outage_ended_with_it():
+    late = [holding("lb1", to_s=10), holding("lb2", 10)]
+    assert of_balancer(late, ENDED).title == "A failover takes too long"
+    assert of_balancer(MOVED, ENDED).why[0] == f"lb2 had taken {FLOATING} over after 1.0 s."
+    assert of_balancer(MOVED, ENDED).topic is None
+
+
+def test_a_standby_is_not_blamed_for_what_fails_behind_it():
+    once = {"web1/nginx": [(3, "[error] connection reset")]}
+    throughout = {"web1/nginx": [(at_s, "[error] no worker is free") for at_s in range(3, 20)]}
+    assert of_balancer(MOVED, LONG_AFTER_HEAL, error=TIMEOUT, journals=once).topic == Topic.BAD_TAKEOVER
+    for found in (
+        of_balancer(MOVED, LONG_AFTER_HEAL, error=TIMEOUT, journals=throughout),
+        of_balancer(MOVED, LONG_AFTER_HEAL),
+        of_balancer(MOVED, journals=once),
+        of_balancer([holding("lb1", to_s=3), holding("lb2", 3, 5), holding("lb1", 5)], error=TIMEOUT),
+    ):
+        assert (found.cause, found.topic) == ("", None)
+
+
+def test_a_backend_or_a_single_host_that_is_back_early_is_not_the_cause():
+    assert after_kill("nginx", "web1", 19, fails_every=2).topic == Topic.SHARE_FAILS
+    assert after_kill("nginx", "web1", 3, fails_every=2).cause == ""
+    assert after_kill("redis", "cache1", 19).topic == Topic.SINGLE_HOST
+    assert after_kill("redis", "cache1", 3).cause == ""
+    assert diagnosis_of(pause("redis", "cache1"), "outage", outages=[LONG_AFTER_HEAL]).cause == ""
+
+
+def test_a_host_is_out_until_its_units_have_started_after_the_boot():
+    def after_reboot(started_s):
+        journals = {"cache1/redis": [(started_s, "Started redis.service.")]}
+        return diagnosis_of({**REBOOT, "nodes": ["cache1"]}, "outage", outages=[LONG], journals=journals)
+
+    assert (after_reboot(18).topic, after_reboot(6).topic) == (Topic.SINGLE_HOST, None)
+    assert after_reboot(25).topic == Topic.SINGLE_HOST
+
+
+def test_a_unit_that_stays_down_does_not_explain_an_outage_that_came_first_or_outlasts_the_heal():
+    died_late = STAYED_DOWN | {"exits": [KILLED | {"at_s": 10}]}
+    assert diagnosis_of(CRASH, "outage", outages=[UNTIL_HEAL], **STAYED_DOWN).remedy
+    assert diagnosis_of(CRASH, "outage", outages=[UNTIL_HEAL], **died_late).remedy is None
+    assert diagnosis_of(CRASH, "outage", outages=[LONG_AFTER_HEAL], **STAYED_DOWN).remedy is None
+    short = UNTIL_HEAL.model_copy(update={"from_s": 11.5})
+    earlier = ENDED.model_copy(update={"to_s": 8})
+    assert diagnosis_of(CRASH, "outage", outages=[earlier, short], **STAYED_DOWN).remedy is None
+
+
+@pytest.mark.parametrize(
+    ("to_s", "topic"), [(12.5, Topic.NOT_RESTARTED), (9, Topic.TWO_HOLDERS), (20, Topic.TWO_HOLDERS)]
+)
+def test_a_unit_that_stays_down_explains_two_holders_only_if_its_start_ends_that(to_s, topic):
+    holdings = [holding("web1", to_s=to_s), holding("web2", 3)]
+    keys = {"subject": FLOATING, "nodes": ["web1", "web2"], "at_s": 3, "holdings": holdings}
+    assert diagnosis_of(CRASH, "two holders", **keys, **STAYED_DOWN).topic == topic
+
+
+@given(st.floats(0.1, 300), st.floats(0, 400), st.floats(0, 100))
+def test_a_cause_explains_an_outage_that_it_outlasts_and_never_one_of_over_twice_its_length(
+    outage_s, cause_s, more_s
+):
+    is_named = lasted(0, outage_s, cause_s)
+    assert is_named or cause_s < outage_s
+    assert not is_named or 2 * cause_s >= outage_s - 1e-9
+    assert not is_named or lasted(0, outage_s, cause_s + more_s)
+
+
+HOPS = st.sampled_from([Hop(unit, ("a",)) for unit in "abcde"])
+
+
+@given(st.dictionaries(HOPS | st.just(LOAD), st.lists(HOPS, unique=True)))
+def test_a_hop_comes_before_its_callers_unless_it_calls_them_too(calls):
+    order = last_first(calls)
+    for place, hop in enumerate(order):
+        for later in set(order[place:]).intersection(reached_from(hop, calls)):
+            assert hop in reached_from(later, calls)
+
+
+def test_where_names_the_likeliest_of_at_most_three_tasks_first():
+    files = ["redis.crt", "users.acl", "redis.conf", "sentinel.conf"]
+    origins = [Origin(host="lb1", verb="wrote", name=f"/etc/redis/{name}", place="a:1") for name in files]
+    failed = scene(CRASH, "outage", origins=[*origins, *reversed(ORIGINS)])
+    failed.facts["lb1"].mentions[FLOATING].append("/etc/haproxy/a.cfg")
+    of_server = places.of_configuration(failed, "lb1", "redis-server.service")
+    assert [line.rpartition("/")[2] for line in of_server] == ["redis.conf", "users.acl", "sentinel.conf"]
+    assert places.of_configuration(failed, "lb1", "redis-sentinel.service")[0].endswith("sentinel.conf")
+    assert "keepalived" in places.of_address(failed, "lb1", FLOATING)[0]
+    assert "haproxy" in places.of_word(failed, "lb1", [FLOATING], ["haproxy.service"])[0]
 
 
 def test_a_violated_check_has_no_diagnosis():
