@@ -53,6 +53,7 @@ class Doubt(StrEnum):
     LITTLE_LOAD = "too little load"
     HOST_MEMORY = "host out of memory"
     BLIND_LOAD = "load cannot show a loss"
+    CHANGED_ANSWERS = "answers changed"
     UNDECIDED = "undecided"
     OUT_OF_ORDER = "faults out of order"
     UNREACHED = "crash point not reached"

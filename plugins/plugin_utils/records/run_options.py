@@ -18,6 +18,8 @@ class RunOptions(BaseModel):
     """Whether all other labs must be idle meanwhile."""
     exploring: bool = False
     """Whether the episode only looks for failures, so that its faults may come late or in another order."""
+    is_cell: bool = False
+    """Whether a grid shows the episode's outage, even if no `longest_outage` applies to it."""
     heal_from_s: float | None = None
     """From this second on, the episode's last fault ends as soon as the site serves again."""
     watches: Watch = ""

@@ -10,7 +10,7 @@ from pydantic import BaseModel, ConfigDict
 
 from ..diagnosis.diagnosis import Diagnosis
 from ..records.detection import Detection
-from ..records.judgement import HANGS
+from ..records.judgement import HANGS, Doubt
 from ..records.outage import FaultCost
 from ..records.read_back import Loss
 from ..records.site_map import SiteMap, Takeover
@@ -100,6 +100,8 @@ class SiteFacts(_Record):
     redeployed: Redeployed | None = None
     began_in_outage: bool = False
     """Whether the site was already down when the first fault came."""
+    changed_answers: str = ""
+    """A sentence on successful answers that have changed under a fault, if any did."""
     cold_start: ColdStart | None = None
     """The reset of a twin before the episode, if there was one."""
     boot: Boot | None = None
@@ -169,6 +171,11 @@ class Outcome(_Record):
     def hung(self) -> bool:
         """Whether the system had answered, but did not after all faults had ended."""
         return self.void in HANGS
+
+    @property
+    def has_only_unclear_answers(self) -> bool:
+        """Whether it is void only because its successful answers may have been error pages."""
+        return self.void == Doubt.CHANGED_ANSWERS and not (self.suspected or self.site.began_in_outage)
 
     def describe(self, kind: str) -> Description:
         """Return one of its failures in words."""

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from ..inputs.printable import printable
 from ..judge.holdings import overlaps, unexplained
 from ..judge.machine import cannot_carry, starvation_words
 from ..judge.outages import longest
@@ -12,7 +13,7 @@ from ..records.outage import FaultCost
 from ..records.results import Results
 from ..records.run_records import RunRecords
 from .calls import calls_in
-from .outcome import MachineFacts, SearchFacts, SeenCheck, SiteFacts
+from .outcome import LONGEST_SENTENCE, MachineFacts, SearchFacts, SeenCheck, SiteFacts
 from .real_times import real_times
 from .redeploying import Redeployed
 from .timing import observe
@@ -35,6 +36,7 @@ def site_facts(results: Results, records: RunRecords) -> SiteFacts:
         late_s=max((fault.late_ms or 0.0 for fault in results.faults if not fault.proved), default=0) / 1000,
         redeployed=Redeployed.of(results),
         began_in_outage=any(outage.began_before for outage in results.outages),
+        changed_answers=_changed_answers(results),
     )
     for holding in reversed(results.holdings[:MAX_HOLDINGS]):  # so that the first holder stays
         facts.holders[holding.address] = holding.node
@@ -69,6 +71,11 @@ def machine_facts(results: Results, records: RunRecords) -> MachineFacts:
         if cannot_carry(machine):
             facts.starvation = starvation_words(machine)
     return facts
+
+
+def _changed_answers(results: Results) -> str:
+    sentences = [one.summary for one in results.judgements if one.rule == "answer_shapes"]
+    return printable(" ".join(sentences), LONGEST_SENTENCE)
 
 
 def _two_holders_s(results: Results, records: RunRecords) -> float:

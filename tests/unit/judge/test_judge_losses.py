@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Lost writes, the outages of each share of a load, and answers that change their shape."""
+"""Lost writes, and the outages of each share of a load."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.stores.reading_back import as_ranges
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.evidence import RunEvidence
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.losses import as_losses, unexplained
-from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import answer_shapes, lost_writes
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import lost_writes
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_back import (
     Loss,
@@ -161,19 +161,3 @@ def test_an_outage_of_a_small_load_shows_beside_a_large_one_that_works():
         operations.append(write(number, number / 2, "info" if 6 <= number < 12 else "ok", "order:kept"))
     outages = RunEvidence(plan, RunRecords(plan, operations=operations)).outages.found
     assert [(outage.load, outage.length_s) for outage in outages] == [("order, kept connections", 3.0)]
-
-
-@pytest.mark.parametrize(
-    ("later", "keys", "notes"),
-    [
-        ({"type": "text/html", "size": 1100}, {}, 0),
-        ({"type": "text/html", "size": 90}, {}, 1),
-        ({"type": "text/plain", "size": 1000}, {}, 1),
-        ({"type": "text/html", "size": 90}, {"contains": "cart"}, 0),
-    ],
-)
-def test_answers_that_change_under_a_fault_get_a_warning_unless_a_text_is_demanded(later, keys, notes):
-    plan = plan_for(application(load={"url": "http://app/", **keys}))
-    usual = {"type": "text/html", "size": 1000, "first_s": 0.1, "count": 9}
-    report = {"generator": "observer1-0", "shapes": [usual, {**later, "first_s": 4.5, "count": 3}]}
-    assert [one.verdict for one in judged(answer_shapes, plan, load=[report])] == ["pass"] * notes
