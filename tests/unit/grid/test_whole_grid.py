@@ -101,6 +101,42 @@ def test_two_holders_that_last_until_the_heal_are_confirmed_with_a_longer_fault(
     assert grid.cell("lb/keepalived", "crashed").state == CellState.FAILED
 
 
+CHANGED = {"void": "answers changed", "reason": "Add `contains: TEXT`.", "changed_answers": "They changed."}
+
+
+def test_a_cell_whose_answers_have_changed_is_inconclusive_at_once_and_names_the_line():
+    grid = Simulation(space_of(only=PAUSED), changed=when_paused(CHANGED, {}))
+    cell = grid.cell(*PAUSED)
+    assert (cell.state, cell.text, grid.summary.verdict) == (
+        CellState.INCONCLUSIVE,
+        "answers changed ?",
+        "unknown",
+    )
+    assert [job.options.is_cell for job in grid.runs("paused")] == [True]
+    assert "Add `contains: TEXT`." in words.terminal_text(grid.summary, "runs")
+
+
+def test_changed_answers_do_not_keep_a_starved_failure_from_its_repeat():
+    starved = CHANGED | {"suspected": {"outage": "It was too long."}}
+    grid = Simulation(space_of(only=PAUSED), changed=when_paused(starved, {}))
+    assert len(grid.runs("paused")) > 1
+
+
+def test_an_earlier_pass_does_not_hide_answers_that_change_in_a_repeat():
+    def in_repeat(said, job):
+        return CHANGED if "paused" in said and job.about.plan.faults[0].at_ms % 1000 != 500 else {}
+
+    grid = Simulation(space_of(only=PAUSED), when_paused(3.3), in_repeat)
+    assert (grid.cell(*PAUSED).state, len(grid.runs("paused"))) == (CellState.INCONCLUSIVE, 2)
+
+
+def test_a_cell_passes_with_changed_answers_that_have_the_demanded_text_and_shows_them():
+    grid = Simulation(space_of(only=PAUSED), changed=when_paused({"changed_answers": "They changed."}, {}))
+    cell = grid.cell(*PAUSED)
+    assert (cell.state, cell.text) == (CellState.PASSED, "0 s, answers changed")
+    assert "They changed." in cell.detail
+
+
 def test_a_unit_that_is_slow_to_stop_is_measured_by_holding_the_fault():
     def slow(said, job):
         return {"was_still_stopping": "stopped" in said and not job.options.heal_from_s}

@@ -43,13 +43,20 @@ class CellProgress:
             self.suspect = None
             return
         self.void.append(episode)
-        if outcome.suspected or was_too_long(episode, self.space):
+        if outcome.has_only_unclear_answers:
+            self.suspect = None
+        elif outcome.suspected or was_too_long(episode, self.space):
             self.suspect = episode
 
     @property
     def failed(self) -> list[Episode]:
         """The episodes that broke a promise."""
         return [episode for episode in self.judged if episode.outcome.failures]
+
+    @property
+    def _unclear(self) -> Episode | None:
+        """An episode whose answers may have been error pages. Only `contains` settles that, no repeat."""
+        return next((run for run in self.void if run.outcome.has_only_unclear_answers), None)
 
     @property
     def _evidence(self) -> list[Episode]:
@@ -68,7 +75,8 @@ class CellProgress:
         if not (self.judged or self.void):
             return CellState.NOT_TRIED
         if not self.failed:
-            return CellState.PASSED if self.judged and self.suspect is None else CellState.INCONCLUSIVE
+            is_in_doubt = self.suspect or self._unclear
+            return CellState.PASSED if self.judged and not is_in_doubt else CellState.INCONCLUSIVE
         return CellState.FAILED if self.fresh_failures >= FAILURES_TO_BREAK else CellState.FAILED_ONCE
 
     @property
@@ -89,7 +97,9 @@ class CellProgress:
 
     @property
     def has_tries_left(self) -> bool:
-        """Whether few enough of its episodes were void."""
+        """Whether few enough of its episodes were void, and a further one could decide anything."""
+        if self._unclear and not (self.failed or self.suspect):
+            return False
         return len(self.void) < MAX_VOID_RUNS
 
     @property
@@ -100,8 +110,8 @@ class CellProgress:
     @property
     def shown(self) -> Episode | None:
         """The episode that the grid links to: the worst one, and of equal ones the latest."""
-        if not self.failed and (self.suspect or not self.judged):
-            return self.suspect or next(iter(self.void), None)
+        if not self.failed and (self.suspect or self._unclear or not self.judged):
+            return self.suspect or self._unclear or next(iter(self.void), None)
         return max(reversed(self.failed or self.judged), key=severity)
 
     def fill_in(self, result: CellResult, column: Column) -> None:

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 
 from ....module_utils.words import counted, listed
 from ...plan.promises import promises_of
-from ...records.judgement import NOT_RESTARTED, OUTAGE, TWO_HOLDERS
+from ...records.judgement import NOT_RESTARTED, OUTAGE, TWO_HOLDERS, Doubt
 from ...records.kind import Kind
 from ...records.outage import FaultCost, Outage, seconds_words
 from ..plan_words import plan_words
@@ -38,6 +38,8 @@ def cell_text(shown: Episode, alike: Sequence[Episode], column: Column, space: S
 
 def inconclusive_text(episode: Episode, space: Space) -> str:
     """Return the words for a cell without a verdict, with its outage if that seems too long."""
+    if episode.outcome.has_only_unclear_answers:
+        return f"{Doubt.CHANGED_ANSWERS} ?"
     cost = episode.outcome.site.cost
     if cost and was_too_long(episode, space):
         return f"{_seconds([cost])} ?"
@@ -69,6 +71,8 @@ def _tolerated(episode: Episode, space: Space) -> list[str]:
     notes = []
     if site.two_holders_s:
         notes.append(f"{Kind(TWO_HOLDERS).short_words} for {site.two_holders_s:.0f} s")
+    if site.changed_answers:
+        notes.append(Doubt.CHANGED_ANSWERS.value)
     if site.was_still_stopping:
         notes.append("still stopping")
     if site.stayed_down and not site.redeployed:  # playbooks may stop a unit on purpose
@@ -127,6 +131,8 @@ def cell_detail(episode: Episode, space: Space, repeat_words: str) -> str:
     if outcome.site.cost:
         sentences.append(f"Longest outage: {outcome.site.cost.words}.")
     sentences += [outcome.describe(kind).headline for kind in outcome.failures] or [outcome.reason]
+    if outcome.void != Doubt.CHANGED_ANSWERS:  # else that is its reason
+        sentences.append(outcome.site.changed_answers)
     if outcome.site.lost and all(loss.is_allowed for loss in outcome.site.losses):
         sentences.append(f"{_loss_words([episode])[0]}, which longest_loss allows.")
     if outcome.site.began_in_outage:

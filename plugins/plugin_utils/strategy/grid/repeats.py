@@ -55,6 +55,7 @@ def run_of(plan: FaultPlan, progress: CellProgress, is_repeat: bool) -> CellRun:
     )
     suspect = progress.suspect
     options = RunOptions(
+        is_cell=True,
         needs_reset=is_repeat or was_unsettled or suspect is not None,
         runs_alone=suspect is not None and suspect.plan == plan,  # other labs may have starved it
     )
