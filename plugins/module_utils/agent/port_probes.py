@@ -97,7 +97,8 @@ def _details(protocol: str, address: str, port: int, uses_tls: bool, names: Sequ
     return {"master": master[1].decode() if master else ""}
 
 
-def _connect(address: str, port: int, uses_tls: bool, timeout_s: float, name: str = "") -> socket.socket:
+def connect(address: str, port: int, uses_tls: bool, timeout_s: float, name: str = "") -> socket.socket:
+    """Return a connection to a server, whose certificate is not verified; raises OSError."""
     plain = socket.create_connection((address, port), timeout_s)
     return any_certificate().wrap_socket(plain, server_hostname=name or None) if uses_tls else plain
 
@@ -105,7 +106,7 @@ def _connect(address: str, port: int, uses_tls: bool, timeout_s: float, name: st
 def _reply(address: str, port: int, uses_tls: bool, message: bytes) -> Optional[bytes]:
     """Return the start of a server's reply; None if it takes no such connection."""
     try:
-        connection = _connect(address, port, uses_tls, WAIT_S)
+        connection = connect(address, port, uses_tls, WAIT_S)
     except (OSError, ssl.SSLError):
         return None
     with connection, contextlib.suppress(OSError):
@@ -120,7 +121,7 @@ def _page(address: str, port: int, uses_tls: bool, name: str) -> Optional[dict[s
     for _redirect in range(MAX_REDIRECTS + 1):
         try:
             with contextlib.closing(http.client.HTTPConnection(address, port)) as server:
-                server.sock = _connect(address, port, uses_tls, PAGE_S, name)
+                server.sock = connect(address, port, uses_tls, PAGE_S, name)
                 server.request("GET", path, headers={"Host": name} if name else {})
                 answer = server.getresponse()
                 body = answer.read(MAX_BYTES)

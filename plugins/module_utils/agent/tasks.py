@@ -40,6 +40,7 @@ from .exits import record_exits
 from .fingerprint import fingerprint
 from .install import install
 from .ledger import AFTER_LOAD, ASKED_AGAIN
+from .page_samples import sample_pages
 from .port_probes import probe_ports, served_names
 from .problems import TaskFailed
 from .recover import ledger_of, read_program
@@ -414,6 +415,7 @@ OF_A_TWIN = (
     try_load,
     look,
     probe_ports,
+    sample_pages,
     served_names,
 )
 OF_A_RUN = (

@@ -31,6 +31,7 @@ RETURNED = {
         "received", "sent", "forwarded", "local_calls", "announced", "port_range",
     ),
     "probe_ports": ("probes",),
+    "sample_pages": ("pages", "of_others", "error_page"),
     "served_names": ("names",),
     "create_place": ("error", "lacks_driver"),
     "read_back": ("found", "drops", "error"),

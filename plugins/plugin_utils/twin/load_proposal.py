@@ -22,6 +22,7 @@ USUAL_PORTS = {"http": 80, "https": 443}
 WITHOUT_LOGIN = {"postgresql": "/DATABASE", "mysql": "/DATABASE", "amqp": "", "redis": ""}
 """For each store, the rest of a URL that the user must fill in."""
 CLASSIC_QUEUES = "write classic if your application uses such queues; RabbitMQ 4 does not replicate them"
+NO_CONTAINS = "# Its answers share no fixed text. Add `contains` if you can, to catch error pages."
 HostName = Annotated[str, Field(pattern=r"^[a-z0-9.-]{0,253}$")]
 
 
@@ -60,6 +61,7 @@ class Candidate:
     probe: Probe
     name: str = ""
     path: str = ""
+    contains: str = ""
 
     @property
     def is_http(self) -> bool:
@@ -185,18 +187,21 @@ def load_lines(ranked: Sequence[Candidate]) -> list[str]:
         lines = ["# FILL IN the login, and remove the # before `load`:", f"# load: {_written(best)}"]
     else:
         lines = [f"load: {_written(best)} # it reaches most of the site"]
+    if best.is_http and not best.contains:
+        lines.append(NO_CONTAINS)
     return lines + [f"#   or: {_written(other)}" for other in others[:MAX_ALTERNATIVES]]
 
 
-def http_load(url: str, name: str = "") -> str:
+def http_load(url: str, name: str = "", contains: str = "") -> str:
     """Return an HTTP load as the testbed writes it, on one line."""
     header = f", headers: {{Host: {json.dumps(name)}}}" if name else ""
-    return f"{{url: {json.dumps(url, ensure_ascii=False)}{header}, connections: both}}"
+    text = f", contains: {json.dumps(contains, ensure_ascii=False)}" if contains else ""
+    return f"{{url: {json.dumps(url, ensure_ascii=False)}{header}{text}, connections: both}}"
 
 
 def _written(candidate: Candidate) -> str:
     if candidate.is_http:
-        return http_load(candidate.url(), candidate.name)
+        return http_load(candidate.url(), candidate.name, candidate.contains)
     user = "" if candidate.probe.protocol == "redis" else "USER"
     url = candidate.url(f"{user}:{{{{ PASSWORD_VARIABLE }}}}@" if candidate.probe.needs_login else "")
     if candidate.probe.protocol == "amqp":

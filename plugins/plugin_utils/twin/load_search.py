@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 
 from pydantic import TypeAdapter, ValidationError
 
@@ -17,7 +18,18 @@ from ..plan.own_load import what_is_sent
 from ..records.site_map import SiteMap
 from ..site_map.building import Addresses
 from ..system.own_load import OwnLoad
-from .load_proposal import Candidate, Entrance, HostName, Probe, as_load, candidates, entrances, rank_of
+from .contains_search import find_contains
+from .load_proposal import (
+    MAX_ALTERNATIVES,
+    Candidate,
+    Entrance,
+    HostName,
+    Probe,
+    as_load,
+    candidates,
+    entrances,
+    rank_of,
+)
 from .running import ask_all, short_unit
 
 MAX_WATCHED = 16
@@ -39,13 +51,17 @@ def find_loads(
     probes = _probe(hosts, observer, entrances(idle, tiers, cluster.nodes), _served_names(hosts, idle))
     holders = [cluster.nodes[host] for own in idle.holders.values() for host in own]
     found = sorted(candidates(probes, holders), key=lambda one: rank_of(one, None, tier_of), reverse=True)
-    if len(found) < 2:
-        return found
-    watched = [
-        (one, cartographer.loaded(idle, _as_try(one, system, observer))) for one in found[:MAX_WATCHED]
-    ]
-    watched.sort(key=lambda pair: rank_of(pair[0], pair[1], tier_of), reverse=True)
-    return [candidate for candidate, _loaded in watched]
+    if len(found) > 1:
+        watched = [
+            (one, cartographer.loaded(idle, _as_try(one, system, observer))) for one in found[:MAX_WATCHED]
+        ]
+        watched.sort(key=lambda pair: rank_of(pair[0], pair[1], tier_of), reverse=True)
+        found = [candidate for candidate, _loaded in watched]
+    for place, candidate in enumerate(found[: 1 + MAX_ALTERNATIVES]):
+        if request := _as_try(candidate, system, observer).request:
+            contains = find_contains(hosts.by_name[observer], request, probes, list(cluster.nodes))
+            found[place] = replace(candidate, contains=contains)
+    return found
 
 
 def _served_names(hosts: Hosts, site_map: SiteMap) -> list[str]:

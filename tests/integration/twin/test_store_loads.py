@@ -136,7 +136,7 @@ def errors_of(site):
 
 def test_the_first_up_proposes_the_named_site_and_not_the_default_page(site):
     load = proposed(site)["load"]
-    assert load == PAGE
+    assert load == PAGE | {"contains": "Welcome to the shop."}
     assert run(site, {"load": load}).load.ok > 250
 
 
