@@ -19,6 +19,7 @@ from ..plugin_utils.inputs.fields import short_name
 from ..plugin_utils.system.systems import all_systems
 from ..plugin_utils.system.tiers import tier_places
 from ..plugin_utils.twin import units_key
+from ..plugin_utils.twin.failed_units import failed_units, sentences_on
 from ..plugin_utils.twin.load_proposal import load_lines
 from ..plugin_utils.twin.load_search import find_loads
 from ..plugin_utils.twin.open_line import OPEN_LOAD, OPEN_UNITS, has_line, replace_content, with_lines
@@ -51,7 +52,8 @@ class ActionModule(TwinAction):
                 has_changed = True
                 for host in tier_places(members, cluster.node_groups())[tier]:
                     listed_units[host] += units
-        for sentence in units_key.differences(listed_units, surveys):
+        failed = {host: failed_units(survey) for host, survey in surveys.items()}
+        for sentence in (*sentences_on(failed), *units_key.differences(listed_units, surveys)):
             Display().display(f"units     {sentence}")
         for system in cluster.system_names():
             has_changed |= self._propose_load(

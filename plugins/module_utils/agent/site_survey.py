@@ -24,6 +24,7 @@ from .named_ports import places_of_settings
 
 UNIT_TYPES = "service,socket,timer,path"
 PROPERTIES = (
+    "Result,"
     "Id,LoadState,ActiveState,SubState,Type,Transient,UnitFileState,TriggeredBy,FragmentPath,DropInPaths,"
     "InactiveExitTimestampMonotonic,ConditionResult,ConditionTimestampMonotonic,Accept"
 )
@@ -76,8 +77,11 @@ def _facts(unit: Properties, enrolled_s: float, of_image: Sequence[str]) -> dict
     is_running = unit["SubState"] == "running"
     is_in_use = is_running or unit["SubState"] == "listening"
     is_wanted = was_started or unit["Id"] in of_image
+    if unit.get("Result", "success") != "success":  # it may have failed at a boot, and not run since
+        is_wanted = is_wanted or _has_newer_file(_places(unit), enrolled_s)
     return {
         "name": unit["Id"],
+        "result": unit.get("Result", "success"),
         "state": unit["ActiveState"],
         "sub_state": unit["SubState"],
         "is_one_shot": unit.get("Type") == "oneshot",

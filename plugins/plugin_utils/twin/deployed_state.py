@@ -19,6 +19,7 @@ from ..inputs.printable import printable
 from ..records.site_map import End, Listener, PortRange, SiteMap
 from ..site_map.random_ports import excused_ports
 from ..site_map.wholeness import owned_ports
+from .failed_units import failed_units
 from .running import Survey, Unit
 
 PLAYBOOK_TIME = "playbook-seconds.json"
@@ -31,11 +32,14 @@ class DeployedHost(BaseModel):
     started: list[str] = []
     stopped: list[str] = []
     ports: list[int] = []
+    failed: list[str] = []
+    """The playbooks' units that had already failed."""
 
     @classmethod
     def of(cls, survey: Survey) -> DeployedHost:
         """Return the state of a host that was just deployed. Pure."""
         return cls(
+            failed=failed_units(survey),
             started=[unit.name for unit in survey.units if _must_be_started(unit)],
             stopped=[unit.name for unit in survey.units if _must_be_stopped(unit)],
             ports=[port for port in survey.ports if port < FIRST_RANDOM_PORT and port != EXPORTER_PORT],

@@ -43,6 +43,7 @@ class Unit(BaseModel):
     name: UnitName
     state: str = "active"
     sub_state: str = "running"
+    result: str = "success"
     is_one_shot: bool = False
     is_transient: bool = False
     file_state: str = "enabled"

@@ -53,12 +53,13 @@ def differences(listed_units: Mapping[str, Sequence[str]], surveys: Mapping[str,
             if not survey.has_unit(unit):
                 missing.setdefault(unit, []).append(host)
     if unlisted:
-        yield f"No tier lists {_on_hosts(unlisted)}. Faults and the judge leave such services out."
+        yield f"No tier lists {on_hosts(unlisted)}. Faults and the judge leave such services out."
     if missing:
-        yield f"There is no unit {_on_hosts(missing)}. A run needs every listed unit."
+        yield f"There is no unit {on_hosts(missing)}. A run needs every listed unit."
 
 
-def _on_hosts(hosts_by_unit: Mapping[str, Sequence[str]]) -> str:
+def on_hosts(hosts_by_unit: Mapping[str, Sequence[str]]) -> str:
+    """Return the first of some units, each with the first of its hosts."""
     return "; ".join(_few([f"{unit} on {listed(_few(hosts))}" for unit, hosts in hosts_by_unit.items()]))
 
 
