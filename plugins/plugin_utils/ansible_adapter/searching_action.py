@@ -42,10 +42,14 @@ class SearchingAction(CampaignAction):
         ]
         return beginning.new_summary(space, shard, budget_s, deployed)
 
+    def _deployed_state(self) -> DeployedState | None:
+        is_twin = loaded_cluster().twin is not None
+        return DeployedState.read(lab_of(self.cluster.testbed_id, self.variables).home) if is_twin else None
+
     def _announce_deployment(self) -> None:
         """Say if the first episode has to wait for a twin's playbooks."""
         twin = loaded_cluster().twin
-        state = DeployedState.read(lab_of(self.cluster.testbed_id, self.variables).home) if twin else None
+        state = self._deployed_state()
         if twin and state and state.checksum != twin.checksum:
             self.live.say("The repository has changed. The twin is reset, and then your playbooks run again.")
 
@@ -61,6 +65,8 @@ class SearchingAction(CampaignAction):
         summary.inventory = self.inventory_option
         with self.labs(folder, scenario_of(FaultPlan(space.short_ms), 1, space)) as labs:
             work_in(folder).run(labs, self.interrupted)
+        if state := self._deployed_state():  # only now, as the campaign may have deployed a change
+            summary.failed_units = {name: host.failed for name, host in state.hosts.items() if host.failed}
         from ..campaign import publish  # a large import would slow down every fork
 
         if self.cluster.restores and wear.is_reset_due(lab_of(self.cluster.testbed_id, self.variables)):

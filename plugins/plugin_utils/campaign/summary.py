@@ -258,6 +258,8 @@ class Summary(BaseModel):
     boot_notes: Annotated[list[str], Field(max_length=MOST_ITEMS)] = []
     """What a boot of all hosts has not brought back, and why that is no finding."""
     site_map: SiteMap | None = None
+    failed_units: dict[str, list[str]] = {}
+    """By host, the units of a twin's playbooks that had already failed after the deployment."""
     selection: Selection = Selection()
     earlier: EarlierGrid | None = None
     """What a grid is compared with."""

@@ -14,6 +14,7 @@ from ..judge.rules.named_checks import ONLY_CRASHES
 from ..manual import guide_lines
 from ..strategy.outcome import SeenCheck
 from ..strategy.space import Space
+from ..twin.failed_units import sentences_on
 from . import grid_words, search_words
 from .finding_words import finding_text, in_order
 from .summary import RECORDS, OpenHang, Summary
@@ -126,6 +127,7 @@ def remarks(summary: Summary) -> Iterator[str]:
         yield _unseen_sentence(summary)
     yield from (line for line in summary.grid.reach if line != sentence(summary))
     yield from summary.boot_notes
+    yield from sentences_on(summary.failed_units)
     yield from (suspect.words for suspect in summary.suspects)
     yield from (entry.words for entry in summary.accepted)
     yield from _counted_remarks(summary, summary.totals.remarks.keys() - _folded_topics(summary))
