@@ -128,10 +128,11 @@ def changed(site, command, undo):
         call(site, "ssh", "store1", undo)
 
 
-def errors_of(site):
-    """Return the errors of the requests in the last run."""
+def errors_of(site, from_s=0):
+    """Return the errors of the requests in the last run, from a second on."""
     operations = read_run(site / "runs/latest").operations
-    return [operation.error for operation in operations if operation.error]
+    late = (operation for operation in operations if operation.intended_ns >= from_s * 1e9)
+    return [operation.error for operation in late if operation.error]
 
 
 def test_the_first_up_proposes_the_named_site_and_not_the_default_page(site):
@@ -314,4 +315,4 @@ def test_every_server_serves_everybody_again_after_a_pause_of_two_minutes(site):
     results = run(site, {"loads": EVERY_PROTOCOL}, *pauses, duration="155s")
     assert results.losses == []
     assert len({outage.load for outage in results.outages}) == 2 * len(EVERY_PROTOCOL)
-    assert max(outage.to_s for outage in results.outages) < 145
+    assert errors_of(site, from_s=145) == []
