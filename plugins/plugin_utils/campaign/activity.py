@@ -40,11 +40,12 @@ class LabActivity(NamedTuple):
 def lab_activities(folder: Path) -> list[LabActivity]:
     """Return what each lab did last. The folder of an episode stays until the next one begins."""
     activities = {}
-    for run in folder.glob(f"{RUNNING}/*/*"):
-        with contextlib.suppress(OSError, ValueError):  # its episode has just ended
-            state = RunState.read(run)
-            step = STEPS.get(state.steps[-1].name, "starting")
-            activities[run.parent.name] = LabActivity(run.parent.name, step, state.scenario, run)
+    for lab in folder.glob(f"{RUNNING}/[0-9]*"):
+        with contextlib.suppress(OSError, ValueError):  # the lab removes its folder before each episode
+            for run in lab.iterdir():
+                state = RunState.read(run)
+                step = STEPS.get(state.steps[-1].name, "starting")
+                activities[lab.name] = LabActivity(lab.name, step, state.scenario, run)
     for mark in folder.glob(f"{RUNNING}/lab-*"):
         number = mark.name.removeprefix("lab-")
         with contextlib.suppress(OSError):

@@ -102,7 +102,9 @@ class TwinRoom:
             return min(self._at_first, self.most)
         if self._is_given:
             return self.most
-        return min(self._carried, max(existing, math.ceil(left_s / WORK_PER_COPY_S)))
+        # Copies boot in the same turns as resets, so a queue of them would hold up the labs that work.
+        most_now = existing + 1 if is_steady else existing
+        return min(self._carried, most_now, max(existing, math.ceil(left_s / WORK_PER_COPY_S)))
 
     def note(self, outcome: Outcome) -> None:
         """Take a lab away after a starved episode, and give one back after two rounds without any."""
