@@ -16,6 +16,7 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import lab_process
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episode import (
     CopyLeft,
+    DeploymentFailed,
     LabUnusable,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.job import Job
@@ -266,7 +267,10 @@ def test_a_machine_that_starves_a_single_lab_gets_one_warning(tmp_path, monkeypa
 def labs_after(room, *outcomes, left_s=1000.0):
     for outcome in outcomes:
         room.note(outcome)
-    return room.wanted(1, True, left_s)
+    labs = 1
+    while (wanted := room.wanted(labs, True, left_s)) > labs:
+        labs = wanted
+    return wanted
 
 
 def test_a_twin_gets_as_many_copies_as_its_cpu_time_and_the_work_allow_but_none_before_an_episode():
@@ -278,6 +282,45 @@ def test_a_twin_gets_as_many_copies_as_its_cpu_time_and_the_work_allow_but_none_
     assert by_share == [8, 7, 3, 1]
     assert labs_after(TwinRoom(8, 2, False), Outcome(), left_s=80) == 2
     assert labs_after(TwinRoom(8, 2, False), flat_outcome(cold_start={"problem": "its load fails"})) == 2
+
+
+def test_copies_come_one_at_a_time_and_only_the_first_before_a_boot_has_shown_what_they_cost():
+    room = TwinRoom(8, 3, is_given=False, boots_at_once=True)
+    assert labs_after(room, Outcome()) == 2
+    room.note(flat_outcome(boot={}))
+    assert (room.wanted(2, False, 1000), room.wanted(2, True, 1000)) == (2, 3)
+    broken = {"part": "web/app", "kind": "server down", "words": "", "is_certain": True}
+    assert labs_after(room, flat_outcome(boot={"missing": [broken]})) == 3
+
+
+def test_a_deployment_that_fails_later_in_the_first_lab_leaves_the_work_to_the_copies(tmp_path):
+    class FirstLabFails(Script):
+        has_worked_since = False
+
+        @contextlib.contextmanager
+        def open_lab(self, number, _user):
+            jobs = []
+
+            def run(job):
+                jobs.append(job)
+                if number == 1 and len(jobs) > 1:
+                    raise DeploymentFailed("a task has failed")
+                return Outcome(), number
+
+            yield SimpleNamespace(check=lambda *_: {}, run=run)
+
+        def left_s(self):
+            return 0 if self.has_worked_since else 1000
+
+        def next_job(self, _running, _needs_reset):
+            return Job("passes", {}, None)
+
+        def record(self, _job, _outcome, _number):
+            self.has_worked_since = bool(self.warnings)
+
+    assert FirstLabFails(tmp_path).run(2).warnings == ["Going on without lab 1: a task has failed"]
+    with pytest.raises(DeploymentFailed):
+        FirstLabFails(tmp_path).run(1)
 
 
 def test_starved_episodes_take_copies_away_and_calm_ones_bring_them_back():
