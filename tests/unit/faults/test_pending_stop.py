@@ -21,5 +21,5 @@ def test_the_heal_starts_a_running_unit_only_if_a_job_still_waits_for_it(monkeyp
     monkeypatch.setattr(service_units, "systemctl", Mock())
     monkeypatch.setattr(service_units, "start", start)
     monkeypatch.setattr(_process_units, "managed_units", set)
-    _process_units.start_again({"units": {UNIT: True}}, [])
+    _process_units.start_again({"units": {UNIT: True}, "hold": False}, [])
     assert [name for call in start.call_args_list for name in call.args[0]] == started

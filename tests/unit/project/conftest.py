@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import socket
 import socketserver
 import threading
 from http.server import BaseHTTPRequestHandler
@@ -15,6 +16,7 @@ import pika
 import psycopg2
 import pymysql
 import pytest
+from ansible_collections.foundation.testbed.roles.observer.files import client_sql
 
 
 class Http(BaseHTTPRequestHandler):
@@ -76,8 +78,9 @@ def sql(project, monkeypatch):
     def connect(library, login):
         server.logins.append((library.__name__, login["user"], login["password"], login["database"]))
         cursor = SimpleNamespace(execute=execute, fetchall=lambda: server.rows, rowcount=server.rowcount)
-        return SimpleNamespace(cursor=lambda: cursor, close=lambda: None)
+        return MagicMock(cursor=lambda: cursor)
 
+    monkeypatch.setattr(client_sql, "socket", MagicMock(wraps=socket, create_connection=MagicMock()))
     for library in (psycopg2, pymysql):
         monkeypatch.setattr(library, "connect", lambda library=library, **login: connect(library, login))
     return server
