@@ -10,6 +10,6 @@ PLAYBOOK = Path(__file__).parents[3] / "playbooks/run_scenario.yml"
 
 
 def test_the_play_that_compiles_a_scenario_leaves_the_nodes_their_own_connection():
-    compiling = yaml.safe_load(PLAYBOOK.read_text())[0]
+    compiling = next(play for play in yaml.safe_load(PLAYBOOK.read_text()) if "tasks" in play)
     assert "foundation.testbed.compile" in compiling["tasks"][0]
     assert "connection" not in compiling
