@@ -1992,3 +1992,143 @@ releases:
       - grid-words.yml
       - longest-loss.yml
     release_date: '2027-01-03'
+  0.30.0:
+    changes:
+      breaking_changes:
+        - If the successful answers of an HTTP load without ``contains`` clearly change
+          under a fault, a grid's cell is now inconclusive, and a run that judges
+          ``longest_outage`` is ``unknown``. An error page with status 200 used to
+          pass as "0 s". Add ``contains`` to the load. Other runs still pass with
+          a note.
+      bugfixes:
+        - A Chaos Toolkit experiment runs on a twin, and on any other system without
+          the workload ``register``. It uses the system's own load and ``longest_outage``.
+          A probe may name a floating address.
+        - A Redis user needs no permission for ``PING`` or ``SELECT 0``.
+        - A ``process`` fault with ``hold`` also stops the service's sockets, so that
+          no request starts the service again.
+        - A finding names a cause only if that lasted as long as the outage. Otherwise
+          it quotes the log of the last unit on the request path that has failed.
+          A balancer that was back after seconds was blamed on its floating address.
+        - A fix no longer lowers ``RestartSec``. It comes with a warning if it overrides
+          a setting of the unit's package, or lifts the start limit.
+        - A group with a space or a similar character in its name no longer stops
+          ``testbed new``. Neither does such a host, if no play uses it.
+        - A list of HTTP URLs was requested as one URL with a long path. It is now
+          refused.
+        - A listed service that waits behind its socket no longer counts as down after
+          a crash or a boot. The testbed starts it as a request would, and checks
+          it then.
+        - A load with a MySQL or MariaDB administrator no longer writes to a read-only
+          replica, which hid the outage and showed lost writes.
+        - A load with several MySQL, Redis or PostgreSQL hosts starts and cleans up
+          while the first host is a replica.
+        - A load with several PostgreSQL hosts starts at the last good host, so a
+          silent standby in first place is no outage. ``load_balance_hosts`` also
+          works with libpq 15.
+        - A stopped grid no longer runs the playbooks or boots hosts in the background.
+        - A suffix such as ``+ssl`` or ``+cluster`` after a URL's scheme was taken
+          for a driver's name and ignored. It is now refused. ``+ssl`` and ``+tls``
+          only get a warning if the load uses TLS anyway.
+        - A task that fails in a campaign's deployment is shown with Ansible's reason,
+          its log is kept, and it ends only that lab.
+        - An address that the load did not know, such as ``mongodb://``, a .NET string
+          or a whole setting like ``DATABASE_URL=...``, ran as a shell command, and
+          the plan stored its password. It is now refused with the forms to use, also
+          as a check.
+        - Behind direct routing, the map no longer names the backends as holders of
+          the floating address.
+        - Errors could show a part of a password with ``@`` and ``?``, of a URL under
+          a wrong key, or of a line that is not valid YAML.
+        - If an inventory's plugin is missing, the error names the plugin and its
+          collection. The error of a plugin or a script is no longer pushed out by
+          those of the YAML and INI plugins.
+        - In ``redis://USER@HOST``, the word is the user if the load has the key or
+          the parameter ``password``.
+        - In a ``password`` parameter with ``#`` and then ``@``, the end of the password
+          became the host. Such a URL is now refused.
+        - Of two broker URLs with a semicolon, the first became part of the password.
+          A list in which each host has its own login is now refused.
+        - On EC2 and other clouds that translate public addresses, ``testbed new``
+          gives the private address the first interface and the default route. Any
+          other host with a public address before a private one is marked as guessed.
+        - On a host that lowers ``net.ipv4.ip_local_port_range``, a port that the
+          kernel has drawn no longer has to come back after a fault or a reset. Fixed
+          ports in that range still must.
+        - Requests on kept connections no longer fail on a healthy server that closes
+          idle connections after a round time, such as 1 s.
+        - The first ``testbed up`` lists a service that only its socket starts, such
+          as gunicorn, if the playbooks wrote its unit. It names other such services
+          in its warning. In an existing twin, the warning names the service; add
+          it to its tier.
+        - The grid no longer offers a restart policy for ``postgresql@``, ``corosync``,
+          ``pacemaker``, or any unit whose package turns restarts off on purpose.
+          The finding says why. If you have adopted such a fix, remove its drop-in.
+        - The load no longer makes a paused MySQL or MariaDB block its address, and
+          no longer fills the connection slots of a server whose writes wait.
+        - The map shows hosts that forward requests in the kernel, as IPVS and DNAT
+          do. The grid counts such a balancer as reached, and ``testbed up`` proposes
+          its floating address instead of a backend.
+        - The tasks of a fix fail on a host where the unit has another name. They
+          used to succeed without any effect.
+        - Two loads on the same database no longer remove each other's table when
+          a run starts.
+        - Writes that Redis has evicted, or that a policy of RabbitMQ has expired,
+          make a run ``unknown`` instead of counting as lost.
+        - '``image.from`` warns if it takes a local file or a disk image as the name
+          of an image in a registry.'
+        - '``testbed grid --check`` and ``testbed search --check`` refused a password
+          variable before ``testbed up``. Without ``--check``, the error now says
+          that the twin is not up.'
+        - '``testbed up`` warns if a twin has no AppArmor namespace, so that the machine''s
+          profiles apply to its hosts.'
+      minor_changes:
+        - A URL parameter that means nothing to the load gets a warning instead of
+          an error. One about TLS, the server or the login, or a misspelt one, is
+          still an error.
+        - A failed cell without an earlier result is called new instead of worse.
+          ``--fail-if-worse`` still fails on it, and ``campaign.json`` is unchanged
+          in this.
+        - A grid of a twin begins with a boot of all hosts. Each unit that does not
+          come back is a finding, with its cause, its task and a tested fix.
+        - A grid tries the likely and cheap cells first, and prints each finding when
+          it is first seen. Its progress names what each lab does.
+        - A load reads lists of URLs with semicolons, Celery's ``sentinel://``, JDBC's
+          forms for several hosts, libpq's ``key=value`` and Go's ``user:password@tcp(host)/database``.
+        - A stopped grid or search leaves the last reset of a twin to the next ``testbed
+          up``, ``run`` or ``grid``. So does one whose last reset would need the playbooks.
+          ``testbed status`` shows that, also as ``reset_is_due``.
+        - A verdict says if the load has tested only a quorum queue, and ``testbed
+          up`` writes ``queue_arguments`` into the load that it proposes.
+        - Answers that change under a fault are also shown if the load has ``contains``.
+          A counter or a page that grows gradually no longer counts as such a change.
+        - Campaigns have format 14.
+        - The URL of a load may use the inventory's variables anywhere, also as the
+          whole URL and for HTTP. Plans, reports and errors hide each part that comes
+          from a vault. An undefined name within a password, or in an HTTP path or
+          query, is still used as it is written, with a warning.
+        - The first ``testbed up`` proposes a ``contains`` for an HTTP load, from
+          text that all healthy answers share.
+        - The key ``sentinel_password`` gives a load the Sentinels' own password.
+        - The line ``where`` of a finding names the likeliest task first.
+        - '``testbed grid --only`` takes cells as a finding prints them, such as ``''web/nginx
+          crashed''``.'
+        - '``testbed new --attach`` gives the guessed load a ``Host`` header, from
+          the settings of the running web servers.'
+        - '``testbed up`` and the grid name the units of the playbooks that had already
+          failed after the deployment.'
+      release_summary: The load no longer causes, hides or misreads failures, and
+        reads URLs as people have them. A grid finds failed boots first, and prints
+        its findings as it goes.
+    fragments:
+      - first-findings.yml
+      - forwarding.yml
+      - inputs.yml
+      - loads.yml
+      - random-ports.yml
+      - safe-fixes.yml
+      - socket-activation.yml
+      - summary.yml
+      - true-causes.yml
+      - urls.yml
+    release_date: '2027-01-03'
