@@ -15,6 +15,7 @@ from ...module_utils.values import quoted, text
 from ..inputs.hand_written import HandWritten
 from ..inputs.playbook_fields import FilePath, with_split_arguments
 from .baremetal import Address
+from .stand_ins import StandIns
 from .subnet import Subnet
 
 MAX_NETWORKS = 8
@@ -116,6 +117,12 @@ class Twin(Repository):
     """The outside hosts that the playbooks may reach, by default on the ports 80 and 443. Only HTTP and TLS
     pass, so git over ssh does not. A playbook can also write to them.
     """
+    trusted_authorities: list[FilePath] = Field(default=[])
+    """Files with the certificates, in PEM format, of further authorities that the hosts and your Ansible
+    trust, such as that of your company's proxy.
+    """
+    stand_ins: StandIns = StandIns()
+    """The outside services that the twin plays itself."""
 
 
 def argument_problems(arguments: list[str], inventories_place: str) -> Iterator[Mistake]:
