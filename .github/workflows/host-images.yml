@@ -18,7 +18,7 @@ jobs:
       - uses: actions/checkout@v5
       - name: Build the manual's image of Rocky Linux
         if: matrix.group == 'rocky'
-        run: sed -n '/^FROM/,/dnf/p' docs/reference/host-images.md | docker build -t rocky-host -
+        run: sed -n '/^FROM/,/systemctl/p' docs/reference/host-images.md | docker build -t rocky-host -
       - uses: ./
         with:
           working-directory: tests/hosted/distributions

@@ -52,6 +52,7 @@ BASE_PACKAGES = (
     "systemd-sysv",
 )
 
+RESOLVER_UNIT = "systemd-resolved.service"
 # A node must not access the network on its own, and no system under test needs these units.
 MASKED_UNITS = (
     "apt-daily.timer",
@@ -59,7 +60,7 @@ MASKED_UNITS = (
     "dpkg-db-backup.timer",
     "e2scrub_all.timer",
     "fstrim.timer",
-    "systemd-resolved.service",
+    RESOLVER_UNIT,
     "getty.target",
     "console-getty.service",
     "systemd-networkd-wait-online.service",
@@ -87,12 +88,14 @@ class _Packages(TypedDict):
 class Recipe(_Packages, total=False):
     """Everything that determines an image's content; `files` has the source, mode and checksum of each.
 
-    Only the packages in `enabling` keep the services that they enable.
+    Only the packages in `enabling` keep the services that they enable. `steps` is the version of the steps
+    that complete a user's image.
     """
 
     sources: list[str]
     files: dict[str, list[str]]
     enabling: list[str]
+    steps: int
 
 
 def recipe(packages: Sequence[str], below: str = "", suite: str = SUITE) -> Recipe:
@@ -235,15 +238,16 @@ class ImageStore:
         layer.install_all(wanted["packages"], wanted.get("enabling", ()), wanted.get("files", {}))
 
 
-def customise(root: Path) -> None:
+def customise(root: Path, masked_units: Sequence[str] = MASKED_UNITS) -> None:
     """Configure the base of any node: mask unneeded units, and remove the identity; raises LabError."""
     for path, text in NODE_FILES.items():
         write_below(root, path, text)
     for key in path_below(root, "etc/ssh").glob("ssh_host_*"):
         key.unlink()
     path_below(root, UNITS).mkdir(parents=True, exist_ok=True)
-    for unit in MASKED_UNITS:
+    for unit in masked_units:
         vacate_below(root, f"{UNITS}/{unit}").symlink_to("/dev/null")
     for name in ("etc/machine-id", "etc/hostname"):
         write_below(root, name, "")
+    vacate_below(root, "var/lib/dbus/machine-id")  # systemd would take the id from there
     vacate_below(root, "etc/resolv.conf")

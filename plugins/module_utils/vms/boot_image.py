@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any, Optional
 
 from ..lab.command import LabError, run
-from ..lab.image import BASE_PACKAGES, MASKED_UNITS, NODE_FILES
+from ..lab.image import BASE_PACKAGES, MASKED_UNITS, NODE_FILES, RESOLVER_UNIT
 from ..lab.node_spec import NodeSpec, identity_files
 from . import disk_image, seed
 from .boot_kernel import DISK
@@ -20,7 +20,7 @@ from .domain import domain_name, mac_address
 SEED = "seed.iso"
 FORMATS = ("qcow2", "raw")
 # Units that a user's image may need for its network and console, so they are not masked.
-_KEPT = ("console-getty.service", "getty.target", "systemd-resolved.service")
+_KEPT = ("console-getty.service", "getty.target", RESOLVER_UNIT)
 MASKED = tuple(unit for unit in MASKED_UNITS if unit not in _KEPT)
 WAIT_THERE_S, ASK_S = 40, 90.0
 

@@ -135,6 +135,12 @@ def test_an_image_with_apt_loses_its_habits_and_the_users_packages_start_at_boot
     assert "redis-server" in site[1].rpartition("PLAY RECAP")[2]
 
 
+def test_a_host_has_its_own_machine_id_and_its_resolver_is_not_masked(site):
+    ids = on(site, "cache1", "cat /etc/machine-id; readlink /var/lib/dbus/machine-id")
+    assert ids[1:] == ["/etc/machine-id"]
+    assert "systemd-resolved.service" not in on(site, "cache1", "ls /etc/systemd/system")
+
+
 def test_only_the_closed_repositories_are_proposed(site):
     (proposal,) = (line for line in site[1].splitlines() if "To open them" in line)
     assert proposal.endswith(": vendor.example.org, secure.example.org")

@@ -45,6 +45,14 @@ def test_no_link_in_an_image_leads_a_write_to_this_machine(tmp_path, link):
     assert [(path.name, path.read_text()) for path in outside.iterdir()] == [("ssh_host_key", "kept")]
 
 
+def test_an_image_keeps_no_machine_id_that_its_hosts_would_share(tmp_path):
+    for name in ("etc/machine-id", "var/lib/dbus/machine-id"):
+        (tmp_path / name).parent.mkdir(parents=True)
+        (tmp_path / name).write_text("0123456789abcdef" * 2)
+    customise(tmp_path)
+    assert [path.read_text() for path in tmp_path.rglob("machine-id")] == [""]
+
+
 def test_only_on_a_twins_server_do_the_users_packages_keep_their_services():
     image = {"packages": ["redis-server", "curl=7"]}
     assert recipes(["curl"], image, is_server=True)[1]["enabling"] == ["redis-server"]

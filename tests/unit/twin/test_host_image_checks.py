@@ -31,7 +31,12 @@ TWIN = {
     ],
 }
 UBUNTU = {"from": "ubuntu:24.04"}
-SERVER = ["lib/systemd/systemd", "usr/sbin/sshd", *(f"usr/bin/{name}" for name in content.PROGRAMS)]
+SERVER = [
+    "lib/systemd/systemd",
+    "lib/systemd/systemd-sysctl",
+    "usr/sbin/sshd",
+    *(f"usr/bin/{name}" for name in content.PROGRAMS),
+]
 
 
 def images(folder, **keys):
@@ -58,7 +63,6 @@ def test_a_file_is_found_from_the_inventorys_folder(tmp_path, form):
         ({"image": {"from": "root.tar"}}, "image.from"),
         ({"image": {"from": "./disk.qcow2"}}, "image.from"),
         ({"image": {"from": "--help"}}, "image.from"),
-        ({"image": UBUNTU, "provider": "vm"}, "image.from"),
         ({"image": UBUNTU, "twin": None, "node_count": 3}, "image.from"),
         ({"group_image": {"dbs": UBUNTU}}, "group_image"),
         ({"group_image": {"db": UBUNTU | {"release": "trixie"}}}, "group_image.db"),
@@ -108,6 +112,14 @@ def write_root(root, files):
 def test_a_root_with_a_servers_programs_lacks_nothing(tmp_path):
     python = {"usr/bin/python3": Path("/usr/bin/python3.9"), "usr/bin/python3.9": ""}
     assert content.missing_parts(write_root(tmp_path, dict.fromkeys(SERVER, "") | python)) == []
+
+
+def test_a_root_must_apply_kernel_settings_at_boot_and_a_virtual_machine_must_load_modules(tmp_path):
+    root = write_root(tmp_path, dict.fromkeys([*SERVER, "usr/bin/python3", "sbin/init"], ""))
+    (root / "lib/systemd/systemd-sysctl").unlink()
+    assert content.missing_parts(root) == ["systemd-sysctl (/lib/systemd/systemd-sysctl)"]
+    missing = content.missing_parts(root, is_vm=True)
+    assert [part.split()[0] for part in missing] == ["systemd-sysctl", "depmod", "modprobe"]
 
 
 def test_all_that_a_root_lacks_is_listed_although_this_machine_has_it(tmp_path):

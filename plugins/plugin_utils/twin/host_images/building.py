@@ -13,7 +13,7 @@ from typing import Any
 
 from ....module_utils.lab.command import LabError
 from ....module_utils.lab.image import BASE_PACKAGES, ImageStore, Recipe, layer_recipe, recipe
-from ....module_utils.lab.image_layer import Layer
+from ....module_utils.lab.image_layer import WITHOUT_NETWORK, Layer
 from ....module_utils.lab.root_files import read_below
 from ....module_utils.linux.dpkg import STATUS, installed_packages, package_name
 from ....module_utils.mistake import Mistake
@@ -28,12 +28,14 @@ from ..downloads import AptSource, DownloadRules
 from ..inventory import SiteInventory
 from ..way_out import proxy_of
 from . import completing, content
-from .closed_network import CONFINED, closed_network
+from .closed_network import closed_network
 
 FOR_APT = ("packages", "debs", "sources")
 SERVER_BASE = (*BASE_PACKAGES, "passwd", "sed", "util-linux")
 """What the base of a Debian node has, and what a small image may have lost."""
 PLATFORM = "linux"
+STEPS_VERSION = 2
+"""Increase this when the steps in `completing` change the resulting file system."""
 
 ImageKeys = Mapping[str, Any]
 """The key `image` of a host, with those of its groups and of the cluster."""
@@ -66,6 +68,7 @@ class HostImages:
     ):
         self.has_built = False
         self._lab = lab
+        self._is_vm = lab.cluster.provider == "vm"
         self._store = store
         self._state_dir = state_dir
         self._layers = ImageStore(store.folder, Path(tempfile.gettempdir()))  # only root can enter it
@@ -90,7 +93,7 @@ class HostImages:
         stack = self._stack(self._roots[name], image, packages)
         if stack.base is None:
             self._require_usable(name, stack.root, image)
-            self._build(stack.top, [stack.root], [*CONFINED, "--private-network"], completing.take_as_it_is)
+            self._build(stack.top, [stack.root], WITHOUT_NETWORK, completing.take_as_it_is)
         elif self._layers.missing(stack.base) or self._layers.missing(stack.top):
             self._show(f"image     {name} gets what a server needs; this takes a few minutes, once")
             with self._network(name, stack.root, inventory) as options:
@@ -101,10 +104,11 @@ class HostImages:
 
     def _stack(self, root: Path, image: ImageKeys, packages: Sequence[str]) -> _Stack:
         """Return the recipes on a root, whose folder is named after its checksum."""
+        base = recipe(SERVER_BASE, root.name, "")
+        base["steps"] = STEPS_VERSION
         if not content.has_apt(root):
             files = {"files": image.get("files", {})}
-            return _Stack(root, None, layer_recipe(recipe([], root.name, ""), [], files, is_server=True))
-        base = recipe(SERVER_BASE, root.name, "")
+            return _Stack(root, None, layer_recipe(base, [], files, is_server=True))
         listed_only = DownloadRules([], self._lab.site.twin.downloads, (), ())
         # Once more of its repositories are open, the image can get more.
         base["sources"] = [source.host for source in content.repositories(root) if listed_only.opens(source)]
@@ -120,7 +124,7 @@ class HostImages:
         return self._store.unpacked / fetched.id
 
     def _require_usable(self, name: str, root: Path, image: ImageKeys) -> None:
-        if missing := content.missing_parts(root):
+        if missing := content.missing_parts(root, self._is_vm):
             advice = f"see {HOST_IMAGES}"
             if any((root / index).is_file() for index in INDEXES):
                 advice = "for a saved image, write docker-archive:FILE or oci-archive:FILE"
@@ -132,7 +136,7 @@ class HostImages:
         def build(layer: Layer, wanted: Recipe) -> None:
             completing.complete_with_apt(layer, wanted["packages"])
             with layer.mounted() as completed:
-                if missing := content.missing_parts(completed):
+                if missing := content.missing_parts(completed, self._is_vm):
                     raise LabError(f"its open repositories have no {listed(missing)}")
 
         self._build(base, [root], options, build)

@@ -15,15 +15,12 @@ from pathlib import Path
 from typing import BinaryIO
 
 from ....module_utils.lab.command import run
+from ....module_utils.lab.image_layer import CONFINED
 from ....module_utils.lab.site_network import router_commands
 from ....module_utils.lab.site_node import OUTSIDE_ADDRESS
 from ..proxy import Proxy
 from ..seal import CLONE_NEWNET
 from ..serving import serving
-
-# No package needs these to install itself, and each is a way out of a container.
-DROPPED_CAPABILITIES = "CAP_SYS_ADMIN,CAP_NET_ADMIN,CAP_MKNOD,CAP_DAC_READ_SEARCH,CAP_SYS_BOOT"
-CONFINED = (f"--drop-capability={DROPPED_CAPABILITIES}", "--resolv-conf=off", "--timezone=off")
 
 
 @contextlib.contextmanager

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from ....module_utils.lab.command import LabError
-from ....module_utils.lab.image import Recipe, customise
+from ....module_utils.lab.image import MASKED_UNITS, RESOLVER_UNIT, Recipe, customise
 from ....module_utils.lab.image_layer import INSTALL_S, START_POLICY, UNITS, Layer
 from ....module_utils.lab.root_files import path_below, vacate_below, write_below
 from ....module_utils.lab.site_node import APT_WITHOUT_PROXY
@@ -73,7 +73,8 @@ def _available(layer: Layer, packages: Sequence[str]) -> list[str]:
 
 def _finish_base(root: Path) -> None:
     """Give the root a node's settings, and let its own ssh server start at boot."""
-    customise(root)
+    # Playbooks for Ubuntu restart its resolver.
+    customise(root, [unit for unit in MASKED_UNITS if unit != RESOLVER_UNIT])
     wants = f"{UNITS}/multi-user.target.wants"
     is_socket_enabled = path_below(root, f"{UNITS}/sockets.target.wants/ssh.socket").is_file()
     units = [unit for unit in SSH_UNITS if path_below(root, f"lib/systemd/system/{unit}").is_file()]

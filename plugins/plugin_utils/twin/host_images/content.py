@@ -17,7 +17,13 @@ from ..downloads import AptSource, apt_sources
 
 PROGRAM_FOLDERS = ("usr/bin", "usr/sbin", "bin", "sbin", "usr/local/bin", "usr/local/sbin")
 # The testbed's units name these by their paths.
-FILES = {"systemd": "lib/systemd/systemd", "sshd": "usr/sbin/sshd", "Python": "usr/bin/python3"}
+FILES = {
+    "systemd": "lib/systemd/systemd",
+    "systemd-sysctl": "lib/systemd/systemd-sysctl",
+    "sshd": "usr/sbin/sshd",
+    "Python": "usr/bin/python3",
+}
+VM_FILES = {"init": "sbin/init", "depmod": "sbin/depmod", "modprobe": "sbin/modprobe"}
 PROGRAMS = ("nft", "ip", "sh", "sed", "install", "getent", "useradd", "nsenter", "unshare", "mountpoint")
 OLDEST_PYTHON = (3, 9)
 OLDEST_SYSTEMD = 242
@@ -36,9 +42,10 @@ def has_apt(root: Path) -> bool:
     return has_program(root, "apt-get") and has_program(root, "dpkg")
 
 
-def missing_parts(root: Path) -> list[str]:
+def missing_parts(root: Path, is_vm: bool = False) -> list[str]:
     """Return what an image lacks to be a host."""
-    missing = [f"{name} (/{path})" for name, path in FILES.items() if not path_below(root, path).is_file()]
+    files = FILES | VM_FILES if is_vm else FILES
+    missing = [f"{name} (/{path})" for name, path in files.items() if not path_below(root, path).is_file()]
     python = _python_version(root)
     if python and python < OLDEST_PYTHON:
         missing.append("Python {}.{} (/usr/bin/python3 is {}.{})".format(*OLDEST_PYTHON, *python))
