@@ -39,6 +39,23 @@ HOP_BY_HOP = ("connection", "keep-alive", "proxy-connection", "te", "transfer-en
 _HOST_NAME = re.compile(r"[a-z0-9_][a-z0-9_.-]{0,252}")
 
 
+def stays_closed(_host: str, _port: int, _client: socket.socket) -> bool:
+    """Return False: there is no user who could open a host."""
+    return False
+
+
+def leads_into_site(host: str, rules: DownloadRules) -> bool:
+    """Return whether this machine resolves a name to one of the original site's hosts or networks."""
+    try:
+        answers = socket.getaddrinfo(host, None, socket.AF_INET, flags=socket.AI_CANONNAME)
+    except (OSError, UnicodeError):  # only this machine's own proxy may know it
+        return False
+    return any(
+        rules.is_in_site(str(address[0])) or real_name.lower() in rules.original_names
+        for _family, _type, _protocol, real_name, address in answers
+    )
+
+
 @dataclass(frozen=True)
 class Proxy:
     """The rules and the cache of one proxy; `upstream` has this machine's own proxies by scheme."""
@@ -47,6 +64,8 @@ class Proxy:
     cache: Path
     upstream: Mapping[str, str]
     on_blocked: Callable[[str], None]
+    on_unlisted: Callable[[str, int, socket.socket], bool] = stays_closed
+    """Returns whether a client may reach a host that the rules lack. It may hold the client for minutes."""
 
     def handle(self, connection: socket.socket) -> None:
         """Serve one connection from the twin."""
@@ -57,15 +76,12 @@ class Proxy:
         elif first:
             _Request(connection, connection.getpeername(), self)  # type: ignore[arg-type]
 
-    def admits(self, host: str, port: int) -> bool:
-        """Return whether a host is listed, and is not one of the original site's."""
-        if not (_HOST_NAME.fullmatch(host) and self.rules.allows(host, port)):
+    def admits(self, host: str, port: int, client: socket.socket) -> bool:
+        """Return whether a host is open, and is not one of the original site's."""
+        if not _HOST_NAME.fullmatch(host):
             return False
-        try:
-            answers = socket.getaddrinfo(host, port, socket.AF_INET)
-        except (OSError, UnicodeError):  # only this machine's own proxy may know it
-            return True
-        return not any(self.rules.is_in_site(str(answer[4][0])) for answer in answers)
+        is_open = self.rules.allows(host, port) or self.on_unlisted(host, port, client)
+        return is_open and not leads_into_site(host, self.rules)
 
     def block(self, host: str, port: int) -> str:
         """Report a blocked host, and return its name as `twin.downloads` would need it."""
@@ -79,7 +95,7 @@ class Proxy:
         address, port = connection.getsockname()
         greeting, name = read_greeting(connection)
         host = (name or address).lower()
-        if not (self.rules.is_encrypted_source(host, port) or self.admits(host, port)):
+        if not (self.rules.is_encrypted_source(host, port) or self.admits(host, port, connection)):
             self.block(host, port)
             connection.sendall(TLS_ACCESS_DENIED)
             return
@@ -150,7 +166,7 @@ class _Request(BaseHTTPRequestHandler):
         try:
             if self.command in ("GET", "HEAD") and proxy.rules.is_package_file(host, port, self.path):
                 self._serve_package_file(proxy, url)
-            elif self.path.startswith("/") and proxy.admits(host, port):
+            elif self.path.startswith("/") and proxy.admits(host, port, self.connection):
                 self._forward(proxy, url)
             else:
                 self.send_error(HTTPStatus.FORBIDDEN, f"{proxy.block(host, port)} is not in twin.downloads")
