@@ -8,6 +8,7 @@ import time
 
 from ansible.utils.display import Display
 
+from ..plugin_utils.ansible_adapter.connections import stood_in_for
 from ..plugin_utils.ansible_adapter.main_process import ansible_user
 from ..plugin_utils.ansible_adapter.provider import InventoryProvider
 from ..plugin_utils.ansible_adapter.step import Step
@@ -30,7 +31,8 @@ class ActionModule(Step):
             return {"failed": True, "msg": "given a store as the load; allowed: with the module carry_out"}
         if run.plan.playbooks:
             return {"failed": True, "msg": "given a plan with a playbook; allowed: with the module carry_out"}
-        if not admit(run, answers, InventoryProvider(self.task_vars), ansible_user()):
+        provider = InventoryProvider(self.task_vars)
+        if not admit(run, answers, provider, ansible_user(), stood_in_for(self.task_vars)):
             from ..plugin_utils.ansible_adapter.conclude import conclude_run  # slow import, only needed here
 
             return conclude_run(run.folder, Display().display)

@@ -21,6 +21,7 @@ from ..plugin_utils.ansible_adapter.twin_action import TwinAction
 from ..plugin_utils.ansible_adapter.twin_restorer import boot_twin, restorer_of
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
+from ..plugin_utils.records.stood_in import stood_in_lines
 from ..plugin_utils.twin.deployed_state import DeployedState
 from ..plugin_utils.twin.kept import changes_since, collection_checksums
 
@@ -79,6 +80,8 @@ class ActionModule(TwinAction):
         lines = [f"The state was deployed on {state.deployed_at or 'an unknown date'}.", *changes.values()]
         Display().display("kept      " + "\n          ".join(lines))
         boot_twin(kept, self.variables, is_monitored=True)
+        for line in stood_in_lines(self.paths.home):
+            Display().display(line)
         return {"changed": True, "changes": list(changes)}
 
     def _with_other_images(self, kept: TwinState) -> Iterator[str]:

@@ -18,6 +18,7 @@ from ..module_utils.linux.files import write_json
 from ..plugin_utils.ansible_adapter.twin_action import TwinAction
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.records.origins import write_origins
+from ..plugin_utils.records.stood_in import stood_in_lines
 from ..plugin_utils.twin import unfinished
 from ..plugin_utils.twin.deployed_state import PLAYBOOK_TIME
 from ..plugin_utils.twin.failure import FAILURE_FILE, explain_failure, with_reason
@@ -47,6 +48,8 @@ class ActionModule(TwinAction):
             undone = unfinished.left_undone(earlier, result)
             unfinished.remember(self.paths.home, undone if result.status else None)
             for line in settings_without_effect(self.paths, deployment.lab_addresses):
+                show(line)
+            for line in stood_in_lines(self.paths.home):
                 show(line)
             if result.status:
                 reports = self._show_failed_units(deployment, result, began_s, show)

@@ -33,7 +33,11 @@ SEAL = "seal"
 DEPLOYED_SEAL = "deployed-seal"
 AS_OF = "as-of"
 """A file in a copy of the seal. It was modified at the deployment, and changed by the copying."""
-OF_THE_LAB = ("ssh", DEPLOYED_SEAL, "lab.json", DEPLOYED, ORIGINS)
+STOOD_IN = "stood-in.json"
+"""The controller's record of what the twin has stood in for."""
+AUTHORITIES = "authorities"
+"""The folder with the twin's own certificate authority, and with the list of those that it trusts."""
+OF_THE_LAB = ("ssh", DEPLOYED_SEAL, "lab.json", DEPLOYED, ORIGINS, STOOD_IN, AUTHORITIES)
 MONITORING_UNITS = (f"{UNITS}-exporter.service", f"{UNITS}-prometheus.service")
 
 

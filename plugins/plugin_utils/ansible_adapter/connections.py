@@ -26,6 +26,7 @@ from ..engine.session import GREET
 from ..engine.session_host import SessionHost
 from ..packing.agent_archive import agent_archive
 from ..records.site_map import SiteMap
+from ..records.stood_in import StoodIn, read_stood_in
 from ..twin.deployed_state import DeployedState
 from ..users_ansible.playbooks import UsersPlaybooks
 from ..users_tests.running import UsersTests
@@ -64,6 +65,7 @@ def connected(
             UsersPlaybooks(launcher),
             UsersTests(launcher, loaded.systems),
             partial(_deployed_map, task_vars),
+            stood_in=partial(stood_in_for, task_vars),
         )
     finally:
         for host in hosts.values():
@@ -76,6 +78,13 @@ def _deployed_map(variables: Mapping[str, Any]) -> SiteMap | None:
         return None
     state = DeployedState.read(lab_of(variables["testbed_id"], variables).home)
     return state.site_map if state else None
+
+
+def stood_in_for(variables: Mapping[str, Any]) -> list[StoodIn]:
+    """Return what the inventory's cluster has stood in for; only a twin does that."""
+    if not variables.get("testbed_is_twin"):
+        return []
+    return read_stood_in(lab_of(variables["testbed_id"], variables).home)
 
 
 def _allow_open_files() -> None:

@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterator
 from hashlib import sha256
 from pathlib import Path
 
+from .stand_ins import StandIns
 from .twin import Twin
 
 OWN_FOLDERS = ("runs", "findings", "scenarios")
@@ -24,7 +25,10 @@ MAX_READ_BYTES = 2**20
 def repository_checksum(folder: Path, twin: Twin, own_paths: Collection[Path]) -> str:
     """Return the checksum of what a deployment depends on, without the testbed's own files and folders."""
     digest = sha256(repr([twin.inventories, twin.playbooks, twin.arguments, twin.ansible_playbook]).encode())
-    for path in source_files(folder, twin, own_paths):
+    if twin.stand_ins != StandIns():  # a twin without these keys keeps the checksum of earlier releases
+        digest.update(twin.stand_ins.model_dump_json().encode())
+    authorities = [folder / Path(name).expanduser() for name in twin.trusted_authorities]
+    for path in (*source_files(folder, twin, own_paths), *authorities):
         digest.update(os.fsencode(os.path.relpath(path, folder)) + sha256(_content(path)).digest())
     return digest.hexdigest()
 

@@ -14,6 +14,7 @@ from typing import Any, Protocol
 
 from ..records.plan import Plan
 from ..records.site_map import SiteMap
+from ..records.stood_in import StoodIn
 from ..records.verifications import Suite
 from ..system.client_values import client_names, client_values
 from ..users_ansible.outcome import PlaybookRunner
@@ -142,6 +143,8 @@ class Hosts:
     """Returns the map of a twin after its playbooks."""
     first_maps: dict[str, SiteMap] = field(default_factory=dict)
     """The baselines of other sites, by what was deployed."""
+    stood_in: Callable[[], list[StoodIn]] = list
+    """Returns what a twin has stood in for."""
 
     def each(
         self, step: Callable[[Run, Host], Answer], run: Run, names: Iterable[str] | None = None

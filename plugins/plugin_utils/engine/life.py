@@ -36,7 +36,7 @@ def carry_out(run: Run, hosts: Hosts, user: User) -> bool:
         if not answers:
             return False
     if not (
-        admit(run, answers, hosts.provider, user)
+        admit(run, answers, hosts.provider, user, hosts.stood_in())
         and admit_playbooks(run, hosts)
         and open_checks(run, hosts, user)
         and open_maps(run, hosts, user)

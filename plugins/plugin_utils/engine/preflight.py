@@ -4,13 +4,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..inputs.exit_status import ExitStatus
 from ..judge import steady_state
 from ..plan.programs import as_written, faults_to_check, queries_of
 from ..records.run_state import Refused
+from ..records.stood_in import StoodIn
 from ..records.without_effect import checked_settings
 from . import admission
 from .answers import Answer, problem_of
@@ -92,7 +93,9 @@ def ask_state(run: Run, host: Host, wait_s: float = 2.0) -> Answer:
     return host.ask("ask_state", questions)
 
 
-def admit(run: Run, answers: Mapping[str, Answer], provider: Provider, user: User) -> bool:
+def admit(
+    run: Run, answers: Mapping[str, Answer], provider: Provider, user: User, stood_in: Sequence[StoodIn] = ()
+) -> bool:
     """Judge and record the answers of `preflight`; returns whether the run may start."""
     verdict = admission.admit(answers, provider.kind)
     provider.check(run, verdict)
@@ -108,6 +111,8 @@ def admit(run: Run, answers: Mapping[str, Answer], provider: Provider, user: Use
         state.warnings = [*state.warnings, *warnings]
         if settings := checked_settings({host: answers[host].get("without_effect") for host in answers}):
             state.without_effect = settings
+        if stood_in:
+            state.stood_in = [entry.model_dump() for entry in stood_in]
         state.steady_state = {"before": [each.model_dump(by_alias=True) for each in steady]} if steady else {}
         state.begin_step("stage")
         if verdict.reasons:

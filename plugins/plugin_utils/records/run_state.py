@@ -75,6 +75,8 @@ class RunState(_Record, RunOptions):
     warnings: list[str] = []
     without_effect: dict[str, list[str]] = {}
     """By host of a twin, the kernel settings that its container cannot have."""
+    stood_in: list[dict[str, str]] = []
+    """What a twin has stood in for (`stood_in.py`)."""
     client_settings: Any = None
     requests: Any = None
     """The operations of a ready-made client, with their placeholders (`plan/requests.py`)."""

@@ -141,3 +141,5 @@ def _add_remarks(outcome: Outcome, judgements: Sequence[Judgement]) -> None:
     for note in notes:
         if note.rule == "kernel_settings":
             outcome.remarks["Settings had no effect"] = printable(note.summary, LONGEST_LIST)
+        elif note.rule == "stand_ins":
+            outcome.remarks["Outside services had stand-ins"] = printable(note.summary, LONGEST_LIST)

@@ -41,6 +41,7 @@ from . import (
     restarts,
     roles,
     second_wait,
+    stand_ins,
     steady_state,
     users_tests,
     visible_losses,
@@ -49,6 +50,7 @@ from . import (
 
 RULES = (
     kernel_settings,  # first, as a terminal shows only the first notes
+    stand_ins,
     ending,
     records,
     load,
