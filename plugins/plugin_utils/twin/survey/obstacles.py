@@ -68,11 +68,18 @@ class Installation:
         return "" if task.module in self.own_modules else self.redirects.get(task.module, "")
 
     def install_command(self, kind: str, names: Sequence[str]) -> str:
-        """Return the command that installs missing collections or roles."""
+        """Return the commands that install missing collections or roles, from a file if one lists any."""
+        install = f"ansible-galaxy {kind} install"
+        commands = []
+        unlisted = list(names)
         for file, text in (self.requirements or {}).items():
-            if all(name in text for name in names):
-                return f"ansible-galaxy {kind} install -r {file}"
-        return f"ansible-galaxy {kind} install {' '.join(names)}"
+            words = set(re.findall(r"[\w.-]+", text))
+            if words.intersection(unlisted):
+                commands.append(f"{install} -r {file}")
+                unlisted = [name for name in unlisted if name not in words]
+        if unlisted:
+            commands.append(f"{install} {' '.join(unlisted)}")
+        return "; ".join(commands)
 
 
 def missing_parts(plays: Sequence[Play], installation: Installation) -> Iterator[str]:
@@ -89,6 +96,12 @@ def missing_parts(plays: Sequence[Play], installation: Installation) -> Iterator
     if roles := [name for name in roles if name not in in_collections]:
         command = installation.install_command("role", roles)
         yield f"Ansible does not find the {_named('role', roles)}. For roles from Galaxy, run: {command}"
+    if off_path := {name: folder for play in plays for name, folder in play.roles_off_path.items()}:
+        folder = next(iter(off_path.values()))
+        yield (
+            f"Ansible does not look in {folder}/ for the {_named('role', list(off_path))}. "
+            "Add that folder to roles_path in ansible.cfg."
+        )
     version = tuple(map(int, re.findall(r"\d+", installation.version)[:2]))
     if version >= FIRST_WITHOUT_INCLUDE and (old := [task for task in tasks if task.module == "include"]):
         yield (
@@ -241,7 +254,7 @@ def few(names: Sequence[str]) -> str:
 
 
 def _named(thing: str, names: Sequence[str]) -> str:
-    return f"{counted(len(names), thing).partition(' ')[2]} {listed(names)}"
+    return f"{counted(len(names), thing).partition(' ')[2]} {few(names)}"
 
 
 def _modules(tasks: Sequence[Task]) -> str:

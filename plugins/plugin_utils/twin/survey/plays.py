@@ -30,6 +30,7 @@ KEYWORDS = frozenset({
 })  # fmt: skip
 _BUILT_IN = re.compile(r"^ansible\.(builtin|legacy)\.")
 _IN_COLLECTION = re.compile(r"(\w+)\.(\w+)\.(\w+(?:\.\w+)*?)(?:\.ya?ml)?")
+_OWN_DEFAULT = re.compile(r"\{\{\s*(\w+)\s*\|\s*((?:default|d)\([^()|]*\))\s*\}\}")
 _PAIR = re.compile(r"""(?<!\S)(\w+)=("[^"]*"|'[^']*'|(?:\{\{.*?\}\}|\S)+)""")
 
 
@@ -49,6 +50,10 @@ class Task:
     may_fail: bool = False
     """Whether the play goes on after it fails, as with `ignore_errors` or `rescue`."""
     is_delegated: bool = False
+    role: str = ""
+    """The name of the role that it is part of, if any."""
+    keywords: Mapping[str, Any] = field(default_factory=dict)
+    """Its keys besides the module, such as `vars` and `with_items`."""
 
     @property
     def short_module(self) -> str:
@@ -68,6 +73,8 @@ class Play:
     texts: dict[str, str] = field(default_factory=dict)
     roles: dict[str, bool] = field(default_factory=dict)
     """Whether each role was found."""
+    roles_off_path: dict[str, str] = field(default_factory=dict)
+    """The folder of each role that the repository has where Ansible does not look."""
     prompts: list[str] = field(default_factory=list)
     """The variables that it asks for, and that have no default."""
     absent_files: dict[str, str] = field(default_factory=dict)
@@ -85,6 +92,7 @@ class _Scope:
     conditions: Sequence[Any] = ()
     including: Sequence[Path] = ()
     may_fail: bool = False
+    role: str = ""
 
     def under(self, entry: Mapping[str, Any]) -> _Scope:
         conditions = [*self.conditions, *_as_list(entry.get("when"))]
@@ -178,14 +186,14 @@ class PlayReader:
     def _read_role(self, given: Any, scope: _Scope, tasks_from: Any = "main") -> None:
         play = scope.play
         name = self._known(play).render(str(given))
-        if given is None or UNKNOWN in name:
+        if not isinstance(given, (str, int)) or UNKNOWN in name:
             return
-        folder = self._find_role(name, scope)
+        folder = self._find_role(name, scope) or self._find_role_off_path(name, play)
         is_new = name not in play.roles
         play.roles[name] = folder is not None
         if folder is None:
             return
-        inner = replace(scope, folders=[folder, self._playbook_folder])
+        inner = replace(scope, folders=[folder, self._playbook_folder], role=name)
         if is_new:
             self._files.bombs.check_folders(folder, YAML_FOLDERS_OF_ROLES)
             play.defaults |= self._role_variables(folder / "defaults")
@@ -211,6 +219,14 @@ class PlayReader:
                 ]
         places += [folder / name for folder in folders]
         return next((place.resolve() for place in places if is_folder(place)), None)
+
+    def _find_role_off_path(self, name: str, play: Play) -> Path | None:
+        """Look in the repository's own `roles`, which a wrapper around Ansible may add to its path."""
+        folder = self._files.folder / "roles"
+        if not is_folder(folder / name):
+            return None
+        play.roles_off_path[name] = self._files.name(folder)
+        return (folder / name).resolve()
 
     def _role_variables(self, folder: Path) -> dict[str, Any]:
         variables = self._variables_in(_find("main", [folder]))
@@ -243,7 +259,7 @@ class PlayReader:
                     aside = Play(None, collections=scope.play.collections)
                     self._read_tasks(entry["rescue"], path, replace(inner, play=aside))
             elif task := parse_task(entry, self._files.name(path), inner.conditions):
-                scope.play.tasks.append(replace(task, may_fail=inner.may_fail))
+                scope.play.tasks.append(replace(task, may_fail=inner.may_fail, role=inner.role))
                 self._follow(task, path, inner)
 
     def _follow(self, task: Task, path: Path, scope: _Scope) -> None:
@@ -263,6 +279,8 @@ class PlayReader:
                 scope.play.variables |= self._variables_in(found)
             if not found:
                 self._note_absent(file, task.place, scope)
+        elif task.module == "set_fact" and not scope.conditions:
+            scope.play.defaults = _defaults_in(arguments) | scope.play.defaults
         elif task.module in ("template", "copy"):
             subfolder = "templates" if task.module == "template" else "files"
             if found := self._included(arguments.get("src", ""), scope, subfolder, path.parent):
@@ -321,8 +339,19 @@ def parse_task(entry: Mapping[Any, Any], file: str, conditions: Sequence[Any] = 
         conditions,
         keys[loops[0]] if loops else None,
         keys.get("remote_user"),
+        keywords={key: value for key, value in keys.items() if key != module},
         is_delegated=any(key in keys for key in ("delegate_to", "local_action", "connection")),
     )
+
+
+def _defaults_in(facts: Mapping[str, Any]) -> dict[str, str]:
+    """Return the defaults that `set_fact` gives in the form `size: "{{ size | default(3) }}"`."""
+    defaults = {}
+    for name, value in facts.items():
+        match = _OWN_DEFAULT.fullmatch(value) if isinstance(value, str) else None
+        if match and match[1] == name:
+            defaults[name] = f"{{{{ _never_defined | {match[2]} }}}}"
+    return defaults
 
 
 def _find(name: str, folders: Iterable[Path]) -> Path | None:
