@@ -14,12 +14,16 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.hos
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.obstacles import Installation
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.plays import PlayReader
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.proposal import Survey, propose
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.releases import ANY_RELEASE
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.surroundings import (
     find_surroundings,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.system_clues import (
+    site_distributions,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.trial_hosts import (
-    named_distributions,
     read_vagrantfiles,
+    trial_systems,
 )
 
 TWO = {"a": {"ansible_host": "10.1.0.5"}, "b": {"ansible_host": "10.1.0.6"}}
@@ -40,18 +44,24 @@ def write_texts(folder, texts):
 
 def proposed(hosts=TWO, tasks="[]", texts=(), groups=None, shared=(), per_group=None, **given):
     """Return the proposal for the files in `texts`, whose site.yml by default runs `tasks` on all hosts."""
+    inventory = inventory_of({name: dict(shared) | own for name, own in hosts.items()}, groups)
+    secrets = given.pop("secrets", ())
+
+    def read(release):
+        reader = PlayReader(repository, [], release=release)
+        reader.read_playbook(repository.folder / given.get("playbook", "site.yml"))
+        return reader, list(describe_hosts(inventory, reader.plays, {}, secrets, release).values())
+
     with tempfile.TemporaryDirectory() as folder:
-        top = Path(folder, "repository").resolve()
+        top = Path(folder, "top", "work", "repository").resolve()
         write_texts(top, {"site.yml": f"- hosts: all\n  tasks: {tasks}\n", **dict(texts)})
         repository = files.Files(top)
         all_texts = repository.texts_below(repository.folder)
         vagrantfiles = read_vagrantfiles(repository)
-        distributions = named_distributions(repository, vagrantfiles)
-        reader = PlayReader(repository, [], release=distributions.release)
-        reader.read_playbook(repository.folder / "site.yml")
-    inventory = inventory_of({name: dict(shared) | own for name, own in hosts.items()}, groups)
-    secrets = given.pop("secrets", ())
-    described = list(describe_hosts(inventory, reader.plays, {}, secrets, distributions.release).values())
+        reader, described = read(ANY_RELEASE)
+        distributions = site_distributions(described, trial_systems(repository, vagrantfiles, described))
+        reader, described = read(distributions.release)
+    given.pop("playbook", None)
     installation = Installation(given.pop("version", "2.19.1"), {"ansible.posix"}, REDIRECTS)
     around = find_surroundings(described, reader.plays, all_texts, vagrantfiles, given.pop("routes", ()))
     survey = Survey(described, reader.plays, installation, around, 2**36, distributions, **given)

@@ -228,6 +228,9 @@ def test_every_proposed_image_is_a_plain_name(parts):
     assert distribution is None or not set(distribution.image) & set('"\n ')
 
 
+PLAYS_ROLE = {"site.yml": "- {hosts: all, roles: [r]}"}
+
+
 def box(name):
     return f'Vagrant.configure("2") do |c|\n  # c.vm.box = "centos/7"\n  c.vm.box = "{name}"\nend\n'
 
@@ -245,7 +248,10 @@ def molecule(*images):
         ({"Vagrantfile": 'BOX = ENV["BOX"] || "ubuntu/noble64"\nc.vm.box = BOX'}, "Vagrantfile:1"),
         ({"Vagrantfile": 'BOXES = [{name: "a", box: "ubuntu/noble64"}]' + LOOP}, "Vagrantfile:1"),
         ({"molecule/a/molecule.yml": molecule("a/docker-${OS:-ubuntu2404}")}, "molecule/a/molecule.yml:2"),
-        ({"roles/r/molecule/a/molecule.yml": molecule("ubuntu:noble")}, "roles/r/molecule/a/molecule.yml:2"),
+        (
+            {"roles/r/molecule/a/molecule.yml": molecule("ubuntu:noble"), **PLAYS_ROLE},
+            "roles/r/molecule/a/molecule.yml:2",
+        ),
         (
             {
                 "Vagrantfile": box("ubuntu/noble64"),
@@ -309,5 +315,6 @@ def test_the_platforms_of_a_role_from_galaxy_say_nothing_about_the_site():
     texts = {
         "roles/r/molecule/a/molecule.yml": molecule("rockylinux:9"),
         "roles/r/meta/.galaxy_install_info": "",
+        **PLAYS_ROLE,
     }
     assert proposed(texts=texts).warnings == []

@@ -10,6 +10,7 @@ import sys
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
+from functools import partial
 from ipaddress import IPv4Address, IPv4Network
 from pathlib import Path
 
@@ -26,8 +27,9 @@ from ...twin.survey.files import MAX_FILES, Files
 from ...twin.survey.hosts import describe_hosts
 from ...twin.survey.obstacles import Installation
 from ...twin.survey.packages import available_packages
-from ...twin.survey.plays import PlayReader
+from ...twin.survey.plays import Play, PlayReader
 from ...twin.survey.proposal import Survey, propose
+from ...twin.survey.releases import ANY_RELEASE, Release
 from ...twin.survey.request import (
     TwinRequest,
     extra_variables,
@@ -38,7 +40,8 @@ from ...twin.survey.request import (
     project_folder,
 )
 from ...twin.survey.surroundings import find_surroundings
-from ...twin.survey.trial_hosts import named_distributions, read_vagrantfiles
+from ...twin.survey.system_clues import site_distributions
+from ...twin.survey.trial_hosts import read_vagrantfiles, trial_systems
 from ...users_ansible.installation import AnsibleFailed, UsersAnsible, find_ansible
 from ...users_ansible.vault import (
     VaultPassword,
@@ -121,6 +124,7 @@ def plan_twin(name: str, request: TwinRequest, here: Path) -> NewTwin:
     summary = [
         f"ansible   {ansible.program} {ansible.version}",
         f"site      {count} of {', '.join(inventories)}",
+        f"system    {printable(survey.distributions.summary())}",
     ]
     return NewTwin(
         with_schemas(texts, here), summary, [*warnings, *(printable(one, 1000) for one in proposal.warnings)]
@@ -150,23 +154,23 @@ def _survey(
     files.bombs.check_folders((folder / playbooks[0]).parent)
     extra = extra_variables(arguments, files)
     vagrantfiles = read_vagrantfiles(files)
-    distributions = named_distributions(files, vagrantfiles)
-    release = distributions.release
     with ansible.private_folder() as private, ThreadPoolExecutor() as pool:
-        packages = pool.submit(available_packages, release)
         collections = asking.installed_collections(ansible, [(folder / one).parent for one in playbooks])
-        # The reader refuses YAML bombs, so it goes before the commands in which Ansible would expand them.
         collections_path = list(dict.fromkeys((collections or {}).values()))
-        reader = PlayReader(files, asking.roles_path(ansible), collections_path, release)
-        for playbook in playbooks:
-            reader.read_named(playbook, folder)
+        read_plays = partial(_read_plays, files, playbooks, asking.roles_path(ansible), collections_path)
+        # The reader refuses YAML bombs, so it goes before the commands in which Ansible would expand them.
+        plays = read_plays(ANY_RELEASE)
         vault = vault_environment(passwords, private, private)
         syntax = pool.submit(asking.check_syntax, ansible, checked, vault)
         inventory = _read_hosts(ansible, inventories, passwords, playbooks[0])
         secrets = asking.secret_names(ansible, [*inventories, playbooks[0]], inventory, vault)
         syntax_errors = syntax.result()
 
-    hosts = list(describe_hosts(inventory, reader.plays, extra, secrets, release).values())
+    # The facts of a distribution choose tasks and files, so the plays are read again once it is known.
+    hosts = list(describe_hosts(inventory, plays, extra, secrets, ANY_RELEASE).values())
+    distributions = site_distributions(hosts, trial_systems(files, vagrantfiles, hosts))
+    plays = read_plays(distributions.release)
+    hosts = list(describe_hosts(inventory, plays, extra, secrets, distributions.release).values())
     texts = files.texts_below(folder)
     installation = Installation(
         ansible.version,
@@ -178,14 +182,14 @@ def _survey(
     users = [ansible.settings.get("DEFAULT_REMOTE_USER", ""), *option_values(arguments, "-u", "--user")]
     survey = Survey(
         hosts,
-        reader.plays,
+        plays,
         installation,
-        find_surroundings(hosts, reader.plays, texts, vagrantfiles, _routes(), number),
+        find_surroundings(hosts, plays, texts, vagrantfiles, _routes(), number),
         memory_bytes=os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES"),
         distributions=distributions,
         default_user=users[-1],
         default_python=ansible.settings.get("INTERPRETER_PYTHON", ""),
-        packages=packages.result(),
+        packages=available_packages(distributions.release),
     )
     warnings = ["\n  ".join(["The syntax check fails:", *syntax_errors])] if syntax_errors else []
     warnings += inventory.warnings
@@ -194,6 +198,19 @@ def _survey(
             f"The repository is too large to read; the proposal rests on up to {MAX_FILES:,} files."
         )
     return survey, warnings
+
+
+def _read_plays(
+    files: Files,
+    playbooks: Sequence[str],
+    roles_path: Sequence[Path],
+    collections_path: Sequence[Path],
+    release: Release,
+) -> list[Play]:
+    reader = PlayReader(files, roles_path, collections_path, release)
+    for playbook in playbooks:
+        reader.read_named(playbook, files.folder)
+    return reader.plays
 
 
 def _read_hosts(

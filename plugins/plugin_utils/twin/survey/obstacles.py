@@ -21,9 +21,9 @@ from .variables import UNKNOWN
 FIRST_WITHOUT_INCLUDE = (2, 16)
 SHOWN = 3
 OTHER_PACKAGE_MODULES = {
-    "yum", "dnf", "dnf5", "yum_repository", "rpm_key", "zypper", "zypper_repository", "pacman", "apk",
-    "redhat_subscription", "seboolean", "selinux", "pkgng", "homebrew",
+    "rpm_key", "zypper_repository", "apk", "redhat_subscription", "seboolean", "selinux", "pkgng", "homebrew",
 }  # fmt: skip
+"""The modules of other systems, besides those that show the site's distribution."""
 CLOUD_COLLECTIONS = {
     "amazon.aws", "community.aws", "azure.azcollection", "google.cloud", "openstack.cloud", "hetzner.hcloud",
     "community.digitalocean", "digitalocean.cloud", "community.vmware", "vmware.vmware_rest", "linode.cloud",
@@ -115,14 +115,18 @@ def foreign_tasks(
 ) -> Iterator[str]:
     """Yield a sentence on the tasks for other systems, and on those that call a provider's API."""
     tasks = [task for host in hosts for task in host.tasks]
-    if found := [task for task in tasks if task.short_module in OTHER_PACKAGE_MODULES]:
+    # A task for another system usually has a condition, even if only Ansible can decide it.
+    certain = [task for host in hosts for task in host.tasks if host.must_succeed(task)]
+    found = [task for task in certain if task.short_module in OTHER_PACKAGE_MODULES]
+    if found and release.os_family == "Debian":
         yield (
-            f"The twin's hosts run {release}, and cannot use {_modules(found)} ({_places(found)}). "
+            f"{release} cannot use {_modules(found)} ({_places(found)}). "
             f"Set image.from to an image of your distribution: {MANUAL}."
         )
-    if found := [task for task in tasks if task.short_module.startswith("win_")]:
+    if found := [task for task in certain if task.short_module.startswith("win_")]:
         yield f"The twin has no Windows hosts for {_modules(found)} ({_places(found)})."
-    if found := [task for host in hosts for task in host.tasks if _adds_ppa(host, task)]:
+    found = [task for host in hosts for task in host.tasks if _adds_ppa(host, task)]
+    if found and release.distribution == "Debian":
         yield (
             f"The twin's hosts run {release}, and Ubuntu's PPAs have no packages for it ({_places(found)}). "
             f"Set image.from to your Ubuntu, such as ubuntu:24.04: {MANUAL}."
@@ -195,6 +199,8 @@ def shared_machines(hosts: Sequence[Host]) -> Iterator[str]:
 
 def missing_python(setting: str, python: str, release: Release) -> Iterator[str]:
     """Yield a sentence if a setting names a Python that the twin's hosts lack."""
+    if not release.python:
+        return
     minor = release.python.removeprefix("3")
     if python and UNKNOWN not in python and not PYTHONS.fullmatch(python.removesuffix(minor)):
         yield (

@@ -9,11 +9,12 @@ import re
 import subprocess
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cache
+from pathlib import PurePath
 
 from .hosts import Host
 from .obstacles import SERVICE_MODULES, few
 from .plays import Task
-from .releases import Release
+from .releases import RELEASES, Release
 from .variables import UNKNOWN, Variables, leaves
 
 MIN_PACKAGES = 50000
@@ -23,7 +24,14 @@ INSTALLING_MODULES = ("apt", "package", "pip", "command", "shell", "raw")
 SOURCE_MODULES = ("apt_repository", "deb822_repository", "command", "shell", "raw", "script")
 MODULE_PACKAGES = {"expect": "python3-pexpect", "ufw": "ufw", "git": "git"}
 """What a module needs on its host. Unlike Debian, an Ubuntu server has these from the start."""
-SERVICE_PACKAGES = ("rsyslog", "ufw")
+SERVICE_PACKAGES = ("rsyslog", "ufw", "systemd-timesyncd")
+PROGRAM_PACKAGES = {
+    "netplan": "netplan.io",
+    "add-apt-repository": "software-properties-common",
+    "apt-add-repository": "software-properties-common",
+}
+RESOLVER = "systemd-resolved"
+RESOLVER_PACKAGE_SINCE = "22.10"
 _NAMES = re.compile(r"^(?:Package|Provides): (.*)$", re.MULTILINE)
 _PACKAGE = re.compile(r"([a-z0-9][a-z0-9+.-]+)(=\S+)?")
 
@@ -31,6 +39,8 @@ _PACKAGE = re.compile(r"([a-z0-9][a-z0-9+.-]+)(=\S+)?")
 @cache
 def available_packages(release: Release) -> Collection[str] | None:
     """Return the names that apt accepts; None unless this machine has the lists of the twin's release."""
+    if release not in RELEASES:
+        return None
     try:
         if platform.freedesktop_os_release().get("VERSION_CODENAME") != release.codename:
             return None
@@ -67,13 +77,15 @@ def missing_packages(
         yield f"{release} has no package {_with_places(places)}."
 
 
-def assumed_packages(hosts: Sequence[Host]) -> Iterator[str]:
+def assumed_packages(hosts: Sequence[Host], release: Release) -> Iterator[str]:
     """Yield a sentence on the packages that a task needs and no earlier task names. Pure."""
+    if release.package_manager != "apt":
+        return
     places: dict[str, str] = {}
     for host in hosts:
         earlier = ""
         for task in host.tasks:
-            name = _needed_by(host, task)
+            name = _needed_by(host, task, release)
             is_needed = name and host.must_succeed(task) and not task.is_delegated
             if is_needed and name.removeprefix("python3-") not in earlier:
                 places.setdefault(name, task.place)
@@ -85,15 +97,36 @@ def assumed_packages(hosts: Sequence[Host]) -> Iterator[str]:
                 earlier += words
     if places:
         yield (
-            f"Tasks need {_with_places(places)}, which a new Debian server lacks. "
+            f"Tasks need {_with_places(places)}, which the twin's hosts lack. "
             f"If yours have that, add `packages: [{', '.join(places)}]` under `image` in cluster.yml."
         )
 
 
-def _needed_by(host: Host, task: Task) -> str:
+def snap_tasks(hosts: Sequence[Host]) -> Iterator[str]:
+    """Yield a sentence on the tasks that install snaps. Pure."""
+    places = [task.place for host in hosts for task in host.tasks if _installs_snap(host, task)]
+    if places:
+        yield f"Tasks install snaps ({few(places)}), which need `provider: vm`, and are untested there."
+
+
+def _installs_snap(host: Host, task: Task) -> bool:
+    if task.module in ("command", "shell"):
+        return "snap install" in host.words_in(task)
+    return task.short_module == "snap" and task.arguments.get("state") != "absent"
+
+
+def _needed_by(host: Host, task: Task, release: Release) -> str:
+    if task.module in ("command", "shell"):
+        program = host.words_in(task, "line", "cmd", "argv").split()[:1]
+        return PROGRAM_PACKAGES.get(PurePath(*program).name, "")
+    if task.module in ("copy", "template") and host.words_in(task, "dest").startswith("/etc/netplan/"):
+        return PROGRAM_PACKAGES["netplan"]
     if task.module not in SERVICE_MODULES:
         return MODULE_PACKAGES.get(task.short_module, "")
     service = host.words_in(task, "name").removesuffix(".service")
+    if service == RESOLVER:  # it is masked on the testbed's Debian, and part of systemd on an older Ubuntu
+        is_package = release.distribution == "Ubuntu" and release.version >= RESOLVER_PACKAGE_SINCE
+        return RESOLVER if is_package else ""
     return service if service in SERVICE_PACKAGES else ""
 
 

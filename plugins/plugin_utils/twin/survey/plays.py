@@ -50,6 +50,7 @@ class Task:
     may_fail: bool = False
     """Whether the play goes on after it fails, as with `ignore_errors` or `rescue`."""
     is_delegated: bool = False
+    is_handler: bool = False
     role: str = ""
     """The name of the role that it is part of, if any."""
     keywords: Mapping[str, Any] = field(default_factory=dict)
@@ -92,6 +93,7 @@ class _Scope:
     conditions: Sequence[Any] = ()
     including: Sequence[Path] = ()
     may_fail: bool = False
+    is_handler: bool = False
     role: str = ""
 
     def under(self, entry: Mapping[str, Any]) -> _Scope:
@@ -166,8 +168,9 @@ class PlayReader:
         self._read_tasks(entry.get("pre_tasks"), path, scope)
         for role in _as_list(entry.get("roles")):
             self._read_listed_role(role, scope)
-        for key in ("tasks", "post_tasks", "handlers"):
+        for key in ("tasks", "post_tasks"):
             self._read_tasks(entry.get(key), path, scope)
+        self._read_tasks(entry.get("handlers"), path, replace(scope, is_handler=True))
 
     def _collections_around(self, path: Path) -> Iterator[str]:
         """Yield the collection that a playbook is part of, if any."""
@@ -185,6 +188,8 @@ class PlayReader:
 
     def _read_role(self, given: Any, scope: _Scope, tasks_from: Any = "main") -> None:
         play = scope.play
+        if isinstance(given, dict):  # include_role also takes an entry like those under `roles`
+            given = given.get("role") or given.get("name")
         name = self._known(play).render(str(given))
         if not isinstance(given, (str, int)) or UNKNOWN in name:
             return
@@ -205,7 +210,7 @@ class PlayReader:
                 self._read_listed_role(dependency, inner)
         self._read_task_file(_find(str(tasks_from), [folder / "tasks"]), inner)
         if is_new:
-            self._read_task_file(_find("main", [folder / "handlers"]), inner)
+            self._read_task_file(_find("main", [folder / "handlers"]), replace(inner, is_handler=True))
 
     def _find_role(self, name: str, scope: _Scope) -> Path | None:
         beside = self._playbook_folder
@@ -259,7 +264,8 @@ class PlayReader:
                     aside = Play(None, collections=scope.play.collections)
                     self._read_tasks(entry["rescue"], path, replace(inner, play=aside))
             elif task := parse_task(entry, self._files.name(path), inner.conditions):
-                scope.play.tasks.append(replace(task, may_fail=inner.may_fail, role=inner.role))
+                placed = replace(task, may_fail=inner.may_fail, is_handler=inner.is_handler, role=inner.role)
+                scope.play.tasks.append(placed)
                 self._follow(task, path, inner)
 
     def _follow(self, task: Task, path: Path, scope: _Scope) -> None:

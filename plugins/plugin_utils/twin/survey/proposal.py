@@ -19,7 +19,7 @@ from .downloads import DEBIAN_MIRROR, download_hosts, unreachable_repositories
 from .hosts import Host, cut_down, one_of_each_kind
 from .layout import Layout, lay_out
 from .obstacles import Installation, few
-from .packages import assumed_packages, missing_packages
+from .packages import assumed_packages, missing_packages, snap_tasks
 from .plays import Play
 from .surroundings import Surroundings
 from .users import login_users
@@ -82,13 +82,13 @@ def propose(survey: Survey, hosts_per_group: int | None = None) -> Proposal:
     downloads = download_hosts(kinds, own_names)
     release = survey.distributions.release
     victim = next((host for host in hosts if host.tasks), hosts[0])
-    kernel = [*obstacles.kernel_tasks(kinds), *obstacles.container_tasks(kinds)]
+    kernel = [*obstacles.kernel_tasks(kinds), *obstacles.container_tasks(kinds), *snap_tasks(kinds)]
     warnings = [
         *obstacles.missing_parts(survey.plays, survey.installation),
         *obstacles.missing_files(kinds),
         *survey.distributions.warnings(),
         *missing_packages(kinds, survey.packages, release),
-        *assumed_packages(kinds),
+        *assumed_packages(kinds, release),
         *obstacles.foreign_tasks(kinds, survey.plays, survey.installation, release),
         *obstacles.controller_needs(kinds, survey.plays),
         *obstacles.foreign_hosts(hosts, release),

@@ -29,7 +29,8 @@ applications: [{name}]
 partition_tolerance: 1 # how many nodes faults may take down at once
 allow_outages: true # faults may also switch all nodes off, and fill their disks
 resource_limits: {{memory: 1G}} # of each node; a JVM often needs more
-{image}twin:
+{image}
+twin:
 {twin}
 nodes: # the first interface has the default route
 {nodes}
@@ -72,7 +73,7 @@ def cluster_text(name: str, testbed_id: str, how_to_run: Mapping[str, Any], prop
         name=scalar(name),
         testbed_id=testbed_id,
         provider=PROVIDER if proposal.needs_kernel else "",
-        image=f"{printable(proposal.image_line, 1000)}\n" if proposal.image_line else "",
+        image=printable(proposal.image_line, 1000),
         subnet=proposal.layout.lab_subnet,
         twin="\n".join(f"  {line}" for line in _twin_lines(how_to_run, proposal)),
         nodes="\n".join(_node_line(host, proposal) for host in proposal.hosts),
