@@ -15,6 +15,8 @@ from ansible.utils.color import ANSIBLE_COLOR
 from ansible.utils.display import Display
 
 from ..module_utils.linux.files import write_json
+from ..plugin_utils.ansible_adapter.download_prompt import ask_yes_or_no
+from ..plugin_utils.ansible_adapter.main_process import is_attended
 from ..plugin_utils.ansible_adapter.twin_action import TwinAction
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.records.origins import write_origins
@@ -58,7 +60,7 @@ class ActionModule(TwinAction):
         write_json(self.paths.home / PLAYBOOK_TIME, round(time.monotonic() - began_s, 1))
         if undone and (warning := unfinished.warning_after_success(undone)):
             Display().warning(warning)
-        return {"changed": True, "blocked": result.blocked}
+        return {"changed": True, "blocked": [refusal.host for refusal in result.blocked]}
 
     def _failure(
         self, result: PlaybookResult, reports: dict[str, HostReport], undone: unfinished.Unfinished | None
@@ -106,7 +108,8 @@ class ActionModule(TwinAction):
     def _deploy(self, deployment: Deployment, show: Callable[[str], None]) -> PlaybookResult:
         ansible = deployment.ansible
         show(f"playbooks {' '.join(self.lab.site.twin.playbooks)}, by {ansible.program} {ansible.version}")
-        return deployment.run_playbooks(show, in_colour=self._is_shown and bool(ANSIBLE_COLOR))
+        ask = ask_yes_or_no if self._is_shown and is_attended() else None
+        return deployment.run_playbooks(show, in_colour=self._is_shown and bool(ANSIBLE_COLOR), ask=ask)
 
     def _show_failed_units(
         self, deployment: Deployment, result: PlaybookResult, began_s: float, show: Callable[[str], None]

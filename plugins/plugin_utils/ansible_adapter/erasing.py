@@ -15,13 +15,12 @@ from ansible.utils.display import Display
 from ...module_utils.values import quoted
 from ...module_utils.words import listed
 from ..inputs.validation import InputError
+from .main_process import UNATTENDED
 
 ALLOWED = "testbed_allow_erase"
 """The variable with which a host's data is erased without a question."""
 HOW_TO_ALLOW = f"--yes, -e {ALLOWED}=true, or `allow_erase: true` under `baremetal` in cluster.yml"
 ANSWER_S = 600
-# CI jobs and ansible-runner may have a terminal that no person sees.
-_UNATTENDED = ("CI", "AWX_ISOLATED_DATA_DIR")
 
 
 def confirm_erasing(hosts: Iterable[str], hostvars: Mapping[str, Any], display: Display) -> None:
@@ -59,7 +58,7 @@ def _statement(hosts: Mapping[str, Mapping[str, Any]]) -> str:
 
 def ask_person(question: str, display: Display) -> str | None:
     """Return the answer, which is empty after Ctrl-C or a timeout; None without a terminal."""
-    if any(map(os.environ.get, _UNATTENDED)):
+    if any(map(os.environ.get, UNATTENDED)):
         return None
     try:
         return str(display.prompt_until(question, seconds=ANSWER_S).decode(errors="replace").strip())

@@ -23,6 +23,9 @@ from ..engine.user import User
 PHASES = ("outside", "before", "during", "ending", "after", "suite", "pipeline", "campaign")
 _INTERRUPTED, _PHASE = mmap.mmap(-1, 1), mmap.mmap(-1, 1)  # shared with every process forked from here
 _TERMINAL: list[str] = []
+_HAS_TERMINAL = os.isatty(0) and os.isatty(1)
+UNATTENDED = ("CI", "AWX_ISOLATED_DATA_DIR")
+"""The variables of CI jobs and ansible-runner, which may have a terminal that no person sees."""
 
 
 def interrupt() -> None:
@@ -58,6 +61,11 @@ def ansible_user() -> User:
 def is_quiet() -> bool:
     """Whether the user wants little output."""
     return bool(constants.DEFAULT_STDOUT_CALLBACK == "foundation.testbed.quiet")
+
+
+def is_attended() -> bool:
+    """Whether a person sees the output, and can type an answer."""
+    return _HAS_TERMINAL and not any(map(os.environ.get, UNATTENDED))
 
 
 def redraws(environment: Mapping[str, str], is_terminal: bool) -> bool:

@@ -39,11 +39,12 @@ DnsName = Annotated[str, BeforeValidator(text(r"\w[\w.-]{0,252}", "a host name, 
 UserName = Annotated[
     str, BeforeValidator(text(r"[A-Za-z_][A-Za-z0-9_.-]{0,31}", "the name of a user, such as deploy"))
 ]
+DOWNLOAD_HOST = r"(\*\.)?[A-Za-z0-9][A-Za-z0-9.-]{0,252}(:([1-9]\d{0,3}|[1-5]\d{4}|6[0-4]\d{3}))?"
 DownloadHost = Annotated[
     str,
     BeforeValidator(
         text(
-            r"(\*\.)?[A-Za-z0-9][A-Za-z0-9.-]{0,252}(:([1-9]\d{0,3}|[1-5]\d{4}|6[0-4]\d{3}))?",
+            DOWNLOAD_HOST,
             "a host without scheme and path, such as pypi.org, *.github.com or mirror.example.com:8080",
         )
     ),

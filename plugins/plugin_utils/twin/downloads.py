@@ -104,6 +104,11 @@ def _matches(rule: str, host: str, port: int) -> bool:
     return has_name and port in ports
 
 
+def entry_for(host: str, port: int) -> str:
+    """Return the entry of `twin.downloads` that opens a port of a host."""
+    return host if port in WEB_PORTS.values() else f"{host}:{port}"
+
+
 def never_changes(path: str) -> bool:
     """Return whether a file of an archive has its version or checksum in its name, and so can be cached."""
     return "/pool/" in path or "/by-hash/" in path

@@ -17,6 +17,7 @@ from ..inputs.printable import printable
 from .inherited_limits import describe_ceiling, limits_behind
 from .kernel_limits import beyond_containers
 from .playbooks import FailedTask, PlaybookResult
+from .refusals import advise
 from .unfinished import Unfinished, advice_after_failure
 from .unit_logs import HostReport
 
@@ -39,11 +40,7 @@ def explain_failure(
     if lab.cluster.provider == "container" and result.failed:
         hints = [*_task_hints(result.failed[-1], reports, lab.file), *_unit_hints(reports, lab.file)]
         lines += list(dict.fromkeys(hints))[:MAX_NAMED]
-    if result.blocked:
-        hosts = ", ".join(result.blocked)
-        lines.append(
-            f"The seal has blocked downloads. To allow them, add to twin.downloads in {lab.file}: {hosts}"
-        )
+    lines += advise(result.blocked, lab.file)
     lines.append(
         f"Ansible's output is in {log}. The lab stays up: repeat `testbed up`, or look with `testbed ssh`."
     )

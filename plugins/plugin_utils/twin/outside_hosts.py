@@ -126,7 +126,7 @@ _HOST_PATTERNS = {
         "api.digitalocean.com", "*.digitaloceanspaces.com", "api.hetzner.cloud", "api.hetzner.com",
         "robot-ws.your-server.de", "api.linode.com", "api.vultr.com", "api.scaleway.com", "api.ovh.com",
         "*.api.ovh.com", "*.backblazeb2.com", "*.r2.cloudflarestorage.com", "api.fastly.com",
-        "api.tailscale.com", "controlplane.tailscale.com", "metadata.google.internal",
+        "api.tailscale.com", "controlplane.tailscale.com", "metadata.google.internal", "169.254.*",
     ),
 }  # fmt: skip
 # A site may run such a service under any name. Then only the task's module shows what it is.
@@ -134,8 +134,9 @@ _MODULE_PATTERNS = {
     HostKind.ACME: ("acme_*",),
     HostKind.NOTIFICATIONS: (
         "slack", "mattermost", "rocketchat", "discord", "telegram", "matrix", "office_365_connector_card",
-        "pushover", "pushbullet", "twilio", "sendgrid", "pagerduty*", "datadog_*", "*_deployment",
-        "grafana_annotations", "uptimerobot",
+        "pushover", "pushbullet", "twilio", "sendgrid", "pagerduty*", "datadog_*", "grafana_annotations",
+        "uptimerobot", "airbrake_deployment", "honeybadger_deployment", "newrelic_deployment",
+        "rollbar_deployment",
     ),
     HostKind.SECRETS: ("vault_*", "onepassword*"),
     HostKind.DNS: ("*_dns", "*_dns_record*", "route53*", "dnsimple*", "dnsmadeeasy", "gandi_livedns"),

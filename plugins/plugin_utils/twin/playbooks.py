@@ -20,18 +20,20 @@ from ..cluster.twin_hosts import TwinLab
 from ..inputs.arguments import LOGIN_PROMPT_OPTIONS
 from ..inputs.printable import printable
 from ..records.origins import Origin, parse_origins
-from ..users_ansible import inventory_replay, origin_events, task_events, variables
+from ..users_ansible import inventory_replay, late_answers, origin_events, task_events, variables
 from ..users_ansible.handlers import Handlers, parse_handlers
 from ..users_ansible.installation import UsersAnsible, find_ansible
 from ..users_ansible.outcome import Playbook, TaskResult, parse_tasks
 from ..users_ansible.vault import split_vault_arguments, vault_environment
 from . import entering, logins
+from .download_gate import Ask
 from .inputs import Inputs, stored
 from .inventory import is_list_of_hosts
 from .kernel_limits import beyond_containers
+from .refusals import Refusal, advise
 from .seal import Seal, open_seal
 from .serving import serving
-from .way_out import open_proxy
+from .way_out import open_gate, open_proxy
 
 INVENTORY_COPY = "inventory/hosts.testbed-copy"
 SELECTING_OPTIONS = ("-t", "--tags", "--start-at-task")
@@ -68,8 +70,7 @@ class PlaybookResult:
 
     status: int
     failed: list[FailedTask]
-    blocked: list[str]
-    """The hosts from which a download was refused."""
+    blocked: list[Refusal]
     has_begun: bool = False
     """Whether any task has started. After a syntax error, none has."""
     handlers: Handlers = field(default_factory=Handlers)
@@ -86,15 +87,22 @@ class Deployment:
     ansible: UsersAnsible
     inputs: Inputs
 
-    def run_playbooks(self, show: Callable[[str], None], in_colour: bool = False) -> PlaybookResult:
-        """Run the playbooks, and `show` each line of their output; raises LabError or OSError."""
+    def run_playbooks(
+        self, show: Callable[[str], None], in_colour: bool = False, ask: Ask | None = None
+    ) -> PlaybookResult:
+        """Run the playbooks, and `show` each line of their output; raises LabError or OSError.
+
+        With `ask`, the user decides about each outside host that is not listed.
+        """
         twin = self.lab.site.twin
-        blocked: list[str] = []
-        with self._opened(show, blocked) as seal:
+        blocked: list[Refusal] = []
+        with self._opened(show, blocked, ask) as seal:
             environment = self._environment(seal)
             if in_colour:
                 environment.setdefault("ANSIBLE_FORCE_COLOR", "true")
             _add_callback(seal, origin_events)
+            if ask:
+                _add_callback(seal, late_answers)
             self._refresh_apt_lists(show)
             status = seal.run(
                 self._command(seal, Playbook(twin.playbooks)), self.lab.folder, environment, show
@@ -113,7 +121,7 @@ class Deployment:
         self, playbook: Playbook, limit_s: float, must_stop: Callable[[], bool], show: Callable[[str], None]
     ) -> tuple[int, list[TaskResult]]:
         """Run any playbook, and return its exit status and its tasks; raises LabError or OSError."""
-        blocked: list[str] = []
+        blocked: list[Refusal] = []
         with self._opened(show, blocked) as seal:
             # The limit also holds while this process is suspended.
             command = ["timeout", "--signal=KILL", f"{limit_s:.3f}", *self._command(seal, playbook)]
@@ -141,11 +149,9 @@ class Deployment:
             )
             return variables.parse_answers(seal.read_file(f"looking/{variables.ANSWERS}"))
 
-    def _obstacle(self, task: TaskResult, blocked: Sequence[str]) -> str:
-        if blocked:
-            return (
-                f"The seal has blocked downloads; to allow them, add to twin.downloads: {', '.join(blocked)}."
-            )
+    def _obstacle(self, task: TaskResult, blocked: Sequence[Refusal]) -> str:
+        if advice := [line.removesuffix(".") for line in advise(blocked, self.lab.file)]:
+            return f"{'. '.join(advice)}."
         limit = beyond_containers(task.action, task.message)
         if limit and self.lab.cluster.provider == "container":
             return f"A container cannot {limit}; try `provider: vm`."
@@ -169,18 +175,19 @@ class Deployment:
         )
 
     @contextlib.contextmanager
-    def _opened(self, show: Callable[[str], None], blocked: list[str]) -> Iterator[Seal]:
+    def _opened(
+        self, show: Callable[[str], None], blocked: list[Refusal], ask: Ask | None = None
+    ) -> Iterator[Seal]:
         """Yield the seal while its logins and downloads are served; refused hosts are added to `blocked`."""
-
-        def note_blocked(host: str) -> None:
-            if host not in blocked:
-                blocked.append(host)
-                show(f"blocked   a download from {host}, which is not in twin.downloads")
-
+        inventory = self.inputs.inventory
         with open_seal(self.paths, self.lab.site) as seal:
             relays = logins.open_logins(seal, self.lab_addresses.values())
-            with serving(relays | open_proxy(seal, self.lab, self.inputs.inventory, note_blocked)):
+            with (
+                open_gate(seal, self.lab, inventory, show, ask) as gate,
+                serving(relays | open_proxy(seal, self.lab, inventory, gate)),
+            ):
                 yield seal
+            blocked += gate.refusals
 
     def _command(self, seal: Seal, playbook: Playbook) -> list[str]:
         twin = self.lab.site.twin

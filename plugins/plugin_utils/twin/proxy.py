@@ -27,7 +27,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import unquote, urlsplit
 
-from .downloads import DownloadRules, never_changes
+from .downloads import DownloadRules, entry_for, never_changes
 from .serving import relay
 
 TIMEOUT_S = 60
@@ -85,9 +85,7 @@ class Proxy:
 
     def block(self, host: str, port: int) -> str:
         """Report a blocked host, and return its name as `twin.downloads` would need it."""
-        name = host if _HOST_NAME.fullmatch(host) else "an invalid name"
-        if port not in (80, 443):
-            name += f":{port}"
+        name = entry_for(host if _HOST_NAME.fullmatch(host) else "an invalid name", port)
         self.on_blocked(name)
         return name
 

@@ -8,26 +8,70 @@ import contextlib
 import re
 import socket
 import urllib.request
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from dataclasses import replace
 from pathlib import Path
 
 from ...module_utils.lab import apt_sources as own_sources
 from ...module_utils.lab.command import LabError, run
+from ..cluster.repository_checksum import MAX_READ_BYTES, source_files
 from ..cluster.twin_hosts import TwinLab
+from ..users_ansible import late_answers, task_events
+from ..users_ansible.outcome import parse_tasks
+from .download_gate import Ask, Caller, DownloadGate, Playing, find_caller
 from .downloads import DEFAULT_SOURCES, AptSource, DownloadRules, apt_sources
 from .inventory import SiteInventory
 from .proxy import Proxy
+from .refusals import variables_naming
 from .seal import Seal
 from .serving import Handler
 
 CACHE = "images/packages"
 
 
+@contextlib.contextmanager
+def open_gate(
+    seal: Seal, lab: TwinLab, inventory: SiteInventory, show: Callable[[str], None], ask: Ask | None
+) -> Iterator[DownloadGate]:
+    """Yield the gate for the hosts that the twin does not list. Without `ask`, it refuses them all."""
+    hosts_by_address = {
+        str(interface.ip): name
+        for name, host in lab.site.hosts.items()
+        for interface in host.interfaces.values()
+    }
+
+    def caller_at(address: str) -> Caller:
+        tasks = parse_tasks(seal.read_file(task_events.FILE), lab.folder)
+        return find_caller(hosts_by_address.get(address), tasks)
+
+    def variables_of(host: str) -> list[str]:
+        return variables_naming(host, inventory.variables.values(), _yaml_texts(lab))
+
+    # The file is opened before anything in the seal could replace it with a link.
+    with (seal.shared / late_answers.FILE).open("w", encoding="utf-8", buffering=1) as counts:
+
+        def publish(held_count: int, yes_count: int) -> None:
+            if not counts.closed:  # a held client may outlive the playbook
+                counts.write(f"{held_count} {yes_count}\n")
+
+        playing = Playing(Path(lab.file), show, caller_at, variables_of, publish)
+        gate = DownloadGate(rules_of(lab, inventory), playing, ask)
+        yield gate
+        gate.close()
+
+
+def _yaml_texts(lab: TwinLab) -> Iterator[str]:
+    for path in source_files(lab.folder, lab.site.twin):
+        with contextlib.suppress(OSError):
+            if path.suffix in (".yml", ".yaml") and path.is_file() and path.stat().st_size <= MAX_READ_BYTES:
+                yield path.read_text(encoding="utf-8", errors="replace")
+
+
 def open_proxy(
-    seal: Seal, lab: TwinLab, inventory: SiteInventory, on_blocked: Callable[[str], None]
+    seal: Seal, lab: TwinLab, inventory: SiteInventory, gate: DownloadGate
 ) -> dict[socket.socket, Handler]:
     """Return the sockets of the proxy on the site's router, each with its handler."""
-    proxy = proxy_of(lab, inventory, seal.lab.state_dir, on_blocked)
+    proxy = replace(proxy_of(lab, inventory, seal.lab.state_dir, gate.note_blocked), on_unlisted=gate.admits)
     return {seal.listen("0.0.0.0", port): proxy.handle for port in proxy.rules.ports}
 
 
@@ -35,14 +79,18 @@ def proxy_of(
     lab: TwinLab, inventory: SiteInventory, state_dir: Path, on_blocked: Callable[[str], None]
 ) -> Proxy:
     """Return the proxy with a twin's rules."""
+    return Proxy(rules_of(lab, inventory), state_dir / CACHE, _upstream_proxies(), on_blocked)
+
+
+def rules_of(lab: TwinLab, inventory: SiteInventory) -> DownloadRules:
+    """Return what a twin may download."""
     targets = [
         inventory.variables.get(name, {}).get(variable, name)
         for name in inventory.hosts
         for variable in ("ansible_host", "ansible_ssh_host")
     ]
     original_names = {str(name).lower() for name in (*inventory.hosts, *targets)}
-    rules = DownloadRules(_sources(lab), lab.site.twin.downloads, original_names, lab.site.networks)
-    return Proxy(rules, state_dir / CACHE, _upstream_proxies(), on_blocked)
+    return DownloadRules(_sources(lab), lab.site.twin.downloads, original_names, lab.site.networks)
 
 
 def _sources(lab: TwinLab) -> list[AptSource]:

@@ -24,9 +24,11 @@ from ...images.store import Store
 from ...inputs.printable import printable
 from ...inputs.validation import InputError, Source
 from ...manual import HOST_IMAGES
-from ..downloads import AptSource, DownloadRules
+from ..downloads import DownloadRules, entry_for
 from ..inventory import SiteInventory
-from ..way_out import proxy_of
+from ..outside_hosts import kind_of
+from ..refusals import Refusal, hosts_to_open
+from ..way_out import proxy_of, rules_of
 from . import completing, content
 from .closed_network import closed_network
 
@@ -89,7 +91,7 @@ class HostImages:
         if name not in self._roots:
             self._roots[name] = self._fetch(name)
             if closed := self._closed_hosts(self._roots[name], inventory):
-                self._warn(f"The repositories of {name} are closed. {self._how_to_open(closed)}")
+                self._warn(f"The repositories of {name} are closed. {self._how_to_open(closed, inventory)}")
         stack = self._stack(self._roots[name], image, packages)
         if stack.base is None:
             self._require_usable(name, stack.root, image)
@@ -175,16 +177,27 @@ class HostImages:
                 yield options
         except LabError as error:
             reason = printable(getattr(error, "output", error), 1000)
-            advice = f" {self._how_to_open(closed)}" if closed else ""
+            advice = f" {self._how_to_open(closed, inventory)}" if closed else ""
             raise self._refused(name, f"{reason}.{advice}") from None
 
     def _closed_hosts(self, root: Path, inventory: SiteInventory) -> list[str]:
-        rules = proxy_of(self._lab, inventory, self._state_dir, lambda _host: None).rules
-        return [_rule_for(source) for source in content.repositories(root) if not rules.opens(source)]
+        rules = rules_of(self._lab, inventory)
+        closed = (source for source in content.repositories(root) if not rules.opens(source))
+        return [entry_for(source.host, source.port) for source in closed]
 
-    def _how_to_open(self, hosts: Sequence[str]) -> str:
-        names = printable(", ".join(dict.fromkeys(hosts)), 1000)
-        return f"To open them, add to twin.downloads in {self._lab.file}: {names}"
+    def _how_to_open(self, hosts: Sequence[str], inventory: SiteInventory) -> str:
+        own_names = rules_of(self._lab, inventory).original_names
+        refusals = [
+            Refusal(host, kind_of(host), host.partition(":")[0] in own_names) for host in dict.fromkeys(hosts)
+        ]
+        sentences = []
+        if kept_closed := [refusal.host for refusal in refusals if not refusal.can_be_offered]:
+            names = printable(listed(kept_closed), 1000)
+            sentences.append(f"A twin should not reach {names}, so install such packages in the image.")
+        if names := printable(", ".join(hosts_to_open(refusals)), 1000):
+            which = "the others" if kept_closed else "them"
+            sentences.append(f"To open {which}, add to twin.downloads in {self._lab.file}: {names}")
+        return " ".join(sentences)
 
     @contextlib.contextmanager
     def _as_input_error(self, name: str) -> Iterator[None]:
@@ -195,8 +208,3 @@ class HostImages:
 
     def _refused(self, name: str, reason: str) -> InputError:
         return Source(self._lab.file).refused(Mistake("image.from", f"{name} cannot be a host: {reason}"))
-
-
-def _rule_for(source: AptSource) -> str:
-    """Return the entry of `twin.downloads` that opens an archive."""
-    return source.host if source.port in (80, 443) else f"{source.host}:{source.port}"
