@@ -22,8 +22,9 @@ from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.records.origins import write_origins
 from ..plugin_utils.records.stood_in import stood_in_lines
 from ..plugin_utils.twin import unfinished
+from ..plugin_utils.twin.call_watch import store_calls, watching_calls
 from ..plugin_utils.twin.deployed_state import PLAYBOOK_TIME
-from ..plugin_utils.twin.failure import FAILURE_FILE, explain_failure, with_reason
+from ..plugin_utils.twin.failure import FAILURE_FILE, explain_absent_hosts, explain_failure, with_reason
 from ..plugin_utils.twin.inputs import stored
 from ..plugin_utils.twin.kernel_limits import settings_without_effect
 from ..plugin_utils.twin.playbooks import Deployment, PlaybookResult
@@ -46,7 +47,8 @@ class ActionModule(TwinAction):
                 show(f"warning   {unfinished.warning_before(earlier)}")
             began_s = time.monotonic()
             unfinished.remember(self.paths.home, unfinished.if_interrupted(earlier))
-            result = self._deploy(deployment, show)
+            with watching_calls(self.paths, deployment.absent) as calls:
+                result = self._deploy(deployment, show)
             undone = unfinished.left_undone(earlier, result)
             unfinished.remember(self.paths.home, undone if result.status else None)
             for line in settings_without_effect(self.paths, deployment.lab_addresses):
@@ -55,7 +57,9 @@ class ActionModule(TwinAction):
                 show(line)
             if result.status:
                 reports = self._show_failed_units(deployment, result, began_s, show)
-                return self._failure(result, reports, undone)
+                on_absent_hosts = explain_absent_hosts(result, deployment.absent, calls)
+                return self._failure(result, reports, undone, on_absent_hosts)
+        store_calls(self.paths, calls)
         write_origins(self.paths.home, result.origins)
         write_json(self.paths.home / PLAYBOOK_TIME, round(time.monotonic() - began_s, 1))
         if undone and (warning := unfinished.warning_after_success(undone)):
@@ -63,7 +67,11 @@ class ActionModule(TwinAction):
         return {"changed": True, "blocked": [refusal.host for refusal in result.blocked]}
 
     def _failure(
-        self, result: PlaybookResult, reports: dict[str, HostReport], undone: unfinished.Unfinished | None
+        self,
+        result: PlaybookResult,
+        reports: dict[str, HostReport],
+        undone: unfinished.Unfinished | None,
+        on_absent_hosts: list[str],
     ) -> dict[str, Any]:
         if FAILURE_FILE in self.variables:
             write_json(Path(self.variables[FAILURE_FILE]), with_reason(result, self.lab.folder))
@@ -74,7 +82,7 @@ class ActionModule(TwinAction):
             shutil.copyfile(log, kept)
             log = kept
             undone = None
-        message = "\n".join(explain_failure(result, reports, undone, self.lab, log))
+        message = "\n".join(explain_failure(result, reports, undone, self.lab, log, on_absent_hosts))
         return {"failed": True, "msg": message, "testbed_exit": int(ExitStatus.TESTBED_FAILED)}
 
     def _deployment(self) -> Deployment:

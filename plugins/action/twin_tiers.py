@@ -19,12 +19,18 @@ from ..plugin_utils.inputs.fields import short_name
 from ..plugin_utils.system.systems import all_systems
 from ..plugin_utils.system.tiers import tier_places
 from ..plugin_utils.twin import units_key
+from ..plugin_utils.twin.absent_hosts import AbsentHosts
+from ..plugin_utils.twin.call_watch import watching_calls, with_stored_calls
 from ..plugin_utils.twin.failed_units import failed_units, sentences_on
+from ..plugin_utils.twin.inputs import stored
 from ..plugin_utils.twin.load_proposal import load_lines
 from ..plugin_utils.twin.load_search import find_loads
 from ..plugin_utils.twin.open_line import OPEN_LOAD, OPEN_UNITS, has_line, replace_content, with_lines
 from ..plugin_utils.twin.running import Survey, survey_hosts, wake_units
 from ..plugin_utils.twin.tier_proposal import propose_managed, propose_tiers, with_managed
+
+WATCH_S = 3.0
+"""Long enough for a balancer's health check."""
 
 
 class ActionModule(TwinAction):
@@ -33,6 +39,18 @@ class ActionModule(TwinAction):
     def carry_out(self) -> dict[str, Any]:
         if self._task.check_mode:
             return {"changed": False}
+        inputs = stored(self.original.secrets)
+        if inputs is None:
+            return self._compare()
+        absent = AbsentHosts(self.lab, inputs.inventory)
+        # Many calls come only with a request, and the search for a load sends the first ones.
+        with watching_calls(self.paths, absent, at_least_s=WATCH_S) as calls:
+            result = self._compare()
+        for sentence in absent.explain_calls(with_stored_calls(self.paths, calls)):
+            Display().display(f"hosts     {sentence}")
+        return result
+
+    def _compare(self) -> dict[str, Any]:
         cluster = self.lab.cluster
         with connected(self, self.variables, [node.name for node in cluster.nodes]) as hosts:
             surveys = survey_hosts(hosts.by_name.values())

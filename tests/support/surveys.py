@@ -46,11 +46,12 @@ def proposed(hosts=TWO, tasks="[]", texts=(), groups=None, shared=(), per_group=
     """Return the proposal for the files in `texts`, whose site.yml by default runs `tasks` on all hosts."""
     inventory = inventory_of({name: dict(shared) | own for name, own in hosts.items()}, groups)
     secrets = given.pop("secrets", ())
+    limit = given.pop("limit", "")
 
     def read(release):
         reader = PlayReader(repository, [], release=release)
         reader.read_playbook(repository.folder / given.get("playbook", "site.yml"))
-        return reader, list(describe_hosts(inventory, reader.plays, {}, secrets, release).values())
+        return reader, list(describe_hosts(inventory, reader.plays, {}, secrets, release, limit).values())
 
     with tempfile.TemporaryDirectory() as folder:
         top = Path(folder, "top", "work", "repository").resolve()
@@ -64,7 +65,16 @@ def proposed(hosts=TWO, tasks="[]", texts=(), groups=None, shared=(), per_group=
     given.pop("playbook", None)
     installation = Installation(given.pop("version", "2.19.1"), {"ansible.posix"}, REDIRECTS)
     around = find_surroundings(described, reader.plays, all_texts, vagrantfiles, given.pop("routes", ()))
-    survey = Survey(described, reader.plays, installation, around, 2**36, distributions, **given)
+    survey = Survey(
+        described,
+        reader.plays,
+        installation,
+        around,
+        2**36,
+        distributions,
+        unread_playbooks=reader.unread,
+        **given,
+    )
     return propose(survey, per_group)
 
 

@@ -27,6 +27,8 @@ def repository_checksum(folder: Path, twin: Twin, own_paths: Collection[Path]) -
     digest = sha256(repr([twin.inventories, twin.playbooks, twin.arguments, twin.ansible_playbook]).encode())
     if twin.stand_ins != StandIns():  # a twin without these keys keeps the checksum of earlier releases
         digest.update(twin.stand_ins.model_dump_json().encode())
+    if twin.other_hosts:
+        digest.update(repr(twin.other_hosts).encode())
     authorities = [folder / Path(name).expanduser() for name in twin.trusted_authorities]
     for path in (*source_files(folder, twin, own_paths), *authorities):
         digest.update(os.fsencode(os.path.relpath(path, folder)) + sha256(_content(path)).digest())

@@ -18,7 +18,7 @@ from .baremetal import Address
 from .stand_ins import StandIns
 from .subnet import Subnet
 
-MAX_NETWORKS = 8
+MAX_NETWORKS = 64
 LOGIN_PORT = 22
 INVENTORY_OPTIONS = ("-i", "--inventory", "--inventory-file")
 # Other options of ansible-playbook that a twin cannot take, with the reason.
@@ -38,6 +38,9 @@ InterfaceName = Annotated[
 DnsName = Annotated[str, BeforeValidator(text(r"\w[\w.-]{0,252}", "a host name, such as db1.example.com"))]
 UserName = Annotated[
     str, BeforeValidator(text(r"[A-Za-z_][A-Za-z0-9_.-]{0,31}", "the name of a user, such as deploy"))
+]
+HostPattern = Annotated[
+    str, BeforeValidator(text(r"[!&]?[^\s!&].{0,999}", 'a host, a group or a pattern, such as db or "!db1"'))
 ]
 DOWNLOAD_HOST = r"(\*\.)?[A-Za-z0-9][A-Za-z0-9.-]{0,252}(:([1-9]\d{0,3}|[1-5]\d{4}|6[0-4]\d{3}))?"
 DownloadHost = Annotated[
@@ -106,6 +109,10 @@ class Twin(Repository):
     """The playbooks that deploy the site, in order."""
     users: list[UserName] = Field(default=[])
     """The login users that exist on a new host. They may use `sudo` without a password."""
+    other_hosts: list[HostPattern] = Field(default=[])
+    """The hosts of the inventory that the playbooks see, although the twin lacks them, as Ansible's patterns,
+    such as `[all, "!web"]`. Any further host that is not under `nodes` is invisible.
+    """
     networks: Annotated[list[Network], Field(min_length=1, max_length=MAX_NETWORKS)]
     """The networks of the site. They are routed to each other."""
     floating_addresses: list[Address] = Field(default=[])

@@ -8,12 +8,14 @@ hold a vault's value.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
 from ...module_utils.words import listed
 from ..cluster.twin_hosts import TwinLab
 from ..inputs.printable import printable
+from .absent_hosts import AbsentHosts
+from .call_watch import Calls
 from .inherited_limits import describe_ceiling, limits_behind
 from .kernel_limits import beyond_containers
 from .playbooks import FailedTask, PlaybookResult
@@ -32,9 +34,10 @@ def explain_failure(
     unfinished: Unfinished | None,
     lab: TwinLab,
     log: Path,
+    on_absent_hosts: Sequence[str] = (),
 ) -> list[str]:
     """Return the lines of the error; `reports` are the failed hosts', and `log` has Ansible's output."""
-    lines = [_first_line(result, lab.folder)]
+    lines = [_first_line(result, lab.folder), *on_absent_hosts]
     if units := _name_units(reports):
         lines.append(f"Failed or restarting: {units}. Their logs are at the end of Ansible's output.")
     if lab.cluster.provider == "container" and result.failed:
@@ -47,6 +50,16 @@ def explain_failure(
     if unfinished:
         lines.append(advice_after_failure(unfinished))
     return lines
+
+
+def explain_absent_hosts(result: PlaybookResult, absent: AbsentHosts, calls: Calls) -> list[str]:
+    """Return what the last failed task needs of the hosts that the twin lacks, or else what the site does."""
+    failed = [task for task in result.failed if task.place == result.failed[-1].place]
+    # A host that cannot be reached stops no other, so its task may not be the last.
+    failed += [task for task in result.failed if task.host in absent.names]
+    targets = [target for task in failed for target in task.delegates or [task.host]]
+    message = "\n".join(task.message for task in failed)
+    return list(absent.explain_task(targets, message)) or list(absent.explain_calls(calls))
 
 
 def with_reason(result: PlaybookResult, folder: Path) -> str:

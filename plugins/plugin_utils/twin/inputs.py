@@ -11,7 +11,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 
 from ...module_utils.mistake import Mistake
-from ...module_utils.values import not_among
+from ...module_utils.values import not_among, quoted
 from ...module_utils.words import listed
 from ..cluster.inventory_names import usable_groups
 from ..cluster.repository_checksum import MAX_READ_BYTES, source_files
@@ -19,6 +19,7 @@ from ..cluster.twin_hosts import TwinLab
 from ..inputs.validation import InputError, Source
 from ..users_ansible.installation import UsersAnsible
 from ..users_ansible.vault import Ask, VaultPassword, Warn, split_vault_arguments, unlock, warn_at_terminal
+from .absent_hosts import AbsentHosts
 from .inventory import SiteInventory, read_inventory
 from .logins import host_overrides, passwords_read_by
 
@@ -86,15 +87,22 @@ def _contradictions(lab: TwinLab, inventory: SiteInventory) -> Iterator[Mistake]
 def differences(lab: TwinLab, inventory: SiteInventory) -> Iterator[str]:
     """Yield a sentence on each way in which the twin differs from the inventory."""
     yield from inventory.warnings
-    names = [name for name in inventory.hosts if name not in lab.site.hosts]
-    if names:
-        shown = (
-            listed(names) if len(names) <= 6 else f"{', '.join(names[:5])} and {len(names) - 5} more hosts"
-        )
-        yield f"The twin leaves out {shown}, as {lab.file} does not list them."
+    absent = AbsentHosts(lab, inventory)
+    if invisible := [name for name in absent.names if name not in absent.visible]:
+        yield f"The twin leaves out {_some(invisible)}, as {lab.file} does not list them."
+    if absent.visible:
+        yield f"The playbooks see {_some(absent.visible)} of twin.other_hosts, which the twin lacks."
+    patterns = inventory.patterns()
+    for term in patterns.terms(lab.site.twin.other_hosts):
+        if not patterns.matches(term.lstrip("!&")):
+            yield f"twin.other_hosts has {quoted(term)}, which matches no host of the inventory."
     for name, variables in host_overrides(lab.site, inventory).items():
         if address := variables.get("ansible_host"):
             yield f"In the twin, the ansible_host of {name} is {address}, unlike in the inventory."
+
+
+def _some(names: Sequence[str]) -> str:
+    return listed(names) if len(names) <= 6 else f"{', '.join(names[:5])} and {len(names) - 5} more hosts"
 
 
 def store(inputs: Inputs, folder: Path) -> None:

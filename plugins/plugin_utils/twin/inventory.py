@@ -24,6 +24,7 @@ from ..inputs.validation import InputError
 from ..users_ansible import inventory_probe
 from ..users_ansible.installation import AnsibleFailed, UsersAnsible
 from ..users_ansible.vault import VaultPassword, vault_environment
+from .host_patterns import HostPatterns
 from .inventory_errors import unknown_plugin, without_noise
 
 LOCAL_NAMES = ("localhost", "127.0.0.1", "::1")
@@ -76,6 +77,16 @@ class SiteInventory:
         """Return the groups that a host is in, without `all` and `ungrouped`."""
         groups = (group for group in self.listing if group not in ("_meta", "all", "ungrouped"))
         return [group for group in groups if name in self.members(group)]
+
+    def patterns(self) -> HostPatterns:
+        """Return what selects hosts of this inventory as Ansible does."""
+        groups = dict.fromkeys(["all", *self.listing])
+        return HostPatterns({group: self.members(group) for group in groups if group != "_meta"})
+
+    def matching(self, patterns: Sequence[str]) -> set[str]:
+        """Return the hosts that a list of Ansible's patterns selects; none for an empty list."""
+        selector = self.patterns()
+        return selector.select(selector.terms(patterns))
 
     def copy_for(self, hosts: Collection[str]) -> dict[str, Any]:
         """Return the record for `inventory_replay`, with only these hosts and the controller. Pure."""

@@ -22,7 +22,9 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.lab.paths import LabPaths
+from ...module_utils.lab.site_node import OUTSIDE_ADDRESS
 from ..cluster.site import Site
+from ..cluster.twin import LOGIN_PORT
 from .inventory import SiteInventory
 from .seal import Seal
 from .serving import Handler, relay
@@ -65,6 +67,25 @@ def host_overrides(site: Site, inventory: SiteInventory) -> dict[str, dict[str, 
         if own:
             overrides[name] = own
     return overrides
+
+
+def diversions(site: Site, inventory: SiteInventory, visible: Iterable[str]) -> dict[str, dict[str, str]]:
+    """Return variables for the `visible` hosts behind another port of a node's address. Pure.
+
+    The twin's logins ignore ports, so a task for such a host would run on that node.
+    """
+    nodes = {target.lower(): name for name in site.hosts for target in names_of(name, site)}
+    overrides = {}
+    for name in visible:
+        node = nodes.get(_target(name, inventory).lower())
+        if node and _port(name, inventory) != _port(node, inventory):
+            overrides[name] = {"ansible_ssh_host": OUTSIDE_ADDRESS}
+    return overrides
+
+
+def _port(name: str, inventory: SiteInventory) -> str:
+    variables = inventory.variables.get(name, {})
+    return str(variables.get("ansible_ssh_port") or variables.get("ansible_port") or LOGIN_PORT)
 
 
 def _target(name: str, inventory: SiteInventory) -> str:

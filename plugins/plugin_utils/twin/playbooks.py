@@ -10,6 +10,7 @@ import os
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
+from functools import cached_property
 from pathlib import Path
 from types import ModuleType
 from typing import Any
@@ -26,6 +27,7 @@ from ..users_ansible.installation import UsersAnsible, find_ansible
 from ..users_ansible.outcome import Playbook, TaskResult, parse_tasks
 from ..users_ansible.vault import split_vault_arguments, vault_environment
 from . import entering, logins
+from .absent_hosts import AbsentHosts
 from .download_gate import Ask
 from .inputs import Inputs, stored
 from .inventory import is_list_of_hosts
@@ -62,6 +64,7 @@ class FailedTask:
     place: str
     action: str
     message: str = field(repr=False)
+    delegates: Sequence[str] = field(default=(), repr=False)
 
 
 @dataclass(frozen=True)
@@ -87,6 +90,11 @@ class Deployment:
     ansible: UsersAnsible
     inputs: Inputs
 
+    @cached_property
+    def absent(self) -> AbsentHosts:
+        """The hosts of the inventory that the twin lacks."""
+        return AbsentHosts(self.lab, self.inputs.inventory)
+
     def run_playbooks(
         self, show: Callable[[str], None], in_colour: bool = False, ask: Ask | None = None
     ) -> PlaybookResult:
@@ -111,7 +119,7 @@ class Deployment:
             handlers = parse_handlers(seal.read_file(task_events.HANDLERS_FILE))
             origins = parse_origins(seal.read_file(origin_events.FILE), self.lab.folder)
         failed = [
-            FailedTask(task.host, task.name, task.place, task.action, task.message)
+            FailedTask(task.host, task.name, task.place, task.action, task.message, task.delegates)
             for task in tasks
             if task.status in ("failed", "unreachable")
         ]
@@ -128,7 +136,11 @@ class Deployment:
             status = seal.run(command, self.lab.folder, self._environment(seal), show, must_stop)
             tasks = self._tasks(seal)
         for task in tasks:
-            if task.status == "failed":
+            if task.status in ("failed", "unreachable"):
+                task.obstacle = " ".join(
+                    self.absent.explain_task(task.delegates or [task.host], task.message)
+                )
+            if task.status == "failed" and not task.obstacle:
                 task.obstacle = self._obstacle(task, blocked)
         return status, tasks
 
@@ -164,7 +176,8 @@ class Deployment:
         """Yield the seal, the inventories and the environment for a program that starts Ansible itself."""
         with self._opened(show, []) as seal:
             # A list of hosts does not fit into ANSIBLE_INVENTORY. The copy has its hosts.
-            sources = self._place_inventories(seal)
+            # Tests log in to every host that they see, so they get only the twin's.
+            sources = self._place_inventories(seal, visible=())
             paths = [Path(source) for source in sources if not is_list_of_hosts(source, self.lab.folder)]
             yield seal, paths, self._environment(seal)
 
@@ -197,7 +210,7 @@ class Deployment:
         login_variables = self.write_login_variables(seal)
         return [
             str(self.ansible.program),
-            *(f"--inventory={source}" for source in self._place_inventories(seal)),
+            *(f"--inventory={source}" for source in self._place_inventories(seal, self.absent.visible)),
             *(argument for argument in arguments if argument not in LOGIN_PROMPT_OPTIONS),
             *playbook.arguments,
             f"--extra-vars=@{login_variables}",
@@ -217,14 +230,17 @@ class Deployment:
             for source in self.lab.site.twin.inventories
         ]
 
-    def _place_inventories(self, seal: Seal) -> list[str]:
+    def _place_inventories(self, seal: Seal, visible: Sequence[str]) -> list[str]:
         """Write the inventory's copy, and return the sources for Ansible.
 
         The user's own come first, so that Ansible finds the variables beside them. The copy stands in for
         their content. It is the last source, and has the testbed's variables beside it.
         """
-        copy = seal.add_file(INVENTORY_COPY, json.dumps(self.inputs.inventory.copy_for(self.lab_addresses)))
-        for name, overrides in logins.host_overrides(self.lab.site, self.inputs.inventory).items():
+        site = self.lab.site
+        inventory = self.inputs.inventory
+        copy = seal.add_file(INVENTORY_COPY, json.dumps(inventory.copy_for({*self.lab_addresses, *visible})))
+        by_host = logins.host_overrides(site, inventory) | logins.diversions(site, inventory, visible)
+        for name, overrides in by_host.items():
             seal.add_file(f"inventory/host_vars/{name}.json", json.dumps(overrides))
         return [*self._users_sources, str(copy)]
 

@@ -75,15 +75,7 @@ class Seal:
 
     def listen(self, address: str, port: int) -> socket.socket:
         """Return a server socket on the site's network, for a thread outside the seal; raises OSError."""
-
-        def in_site() -> socket.socket:
-            with self.lab.site_namespace.open("rb") as namespace:
-                if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), CLONE_NEWNET):
-                    raise OSError(ctypes.get_errno(), "the site's network cannot be entered")
-            return socket.create_server((address, port), backlog=128)
-
-        with ThreadPoolExecutor(1) as thread:  # only that thread changes its namespace
-            return thread.submit(in_site).result()
+        return socket_in_site(self.lab, lambda: socket.create_server((address, port), backlog=128))
 
     def run(
         self,
@@ -137,6 +129,19 @@ class Seal:
         if child.returncode == entering.FAILED:
             raise LabError(line)
         return child.returncode
+
+
+def socket_in_site(lab: LabPaths, create: Callable[[], socket.socket]) -> socket.socket:
+    """Return the socket that a function creates on the site's network; raises OSError."""
+
+    def in_site() -> socket.socket:
+        with lab.site_namespace.open("rb") as namespace:
+            if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), CLONE_NEWNET):
+                raise OSError(ctypes.get_errno(), "the site's network cannot be entered")
+        return create()
+
+    with ThreadPoolExecutor(1) as thread:  # only that thread changes its namespace
+        return thread.submit(in_site).result()
 
 
 @contextlib.contextmanager

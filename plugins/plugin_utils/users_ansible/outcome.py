@@ -39,6 +39,8 @@ class TaskResult(BaseModel):
     ended_wall_s: FiniteFloat
     message: str = Field(default="", repr=False, exclude=True)
     """Why it has failed. That may hold secrets, so it is never stored."""
+    delegates: list[str] = Field(default=[], repr=False, exclude=True)
+    """The hosts to which it was delegated, where it has failed. They may come from a vault, too."""
     obstacle: str = ""
     """A sentence if it may have failed only because its host is a twin's."""
 

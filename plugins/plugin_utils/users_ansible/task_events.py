@@ -39,6 +39,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         super().__init__(*arguments, **options)
         self._began_wall_s: dict[tuple[str, str], float] = {}
         self._play: Any = None
+        self._delegates: dict[tuple[str, str], list[str]] = {}
+        """The hosts on which the items of a delegated loop have failed, by host and task."""
         self._pending: dict[tuple[str, str], str] = {}
         """The written names of the pending handlers, by host and `_identity`."""
 
@@ -68,6 +70,12 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         host, task, _values = _parts(result)
         self._record(host, task, "skipped")
 
+    def v2_runner_item_on_failed(self, result: Any) -> None:
+        """Note the host to which a failed item was delegated."""
+        host, task, _values = _parts(result)
+        if task.delegate_to:
+            self._delegates.setdefault((host.get_name(), task._uuid), []).append(str(task.delegate_to))
+
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         """Record a task that has failed."""
         host, task, values = _parts(result)
@@ -80,6 +88,9 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
 
     def _record(self, host: Any, task: Any, status: str, message: str = "") -> None:
         now_s = time.time()
+        delegates = self._delegates.pop((host.get_name(), task._uuid), [])
+        if status in ("failed", "unreachable") and task.delegate_to and not delegates:
+            delegates = [str(task.delegate_to)]
         record = {
             "host": host.get_name(),
             "name": _written_name(task),
@@ -89,6 +100,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
             "began_wall_s": self._began_wall_s.get((host.get_name(), task._uuid), now_s),
             "ended_wall_s": now_s,
             "message": message,
+            "delegates": delegates,
         }
         _append(FILE, record)
         if isinstance(task, Handler) and status in ("ok", "changed", "skipped", "ignored"):

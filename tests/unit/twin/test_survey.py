@@ -18,7 +18,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey imp
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.hosts import (
     cut_down,
     describe_hosts,
-    is_in_play,
+    hosts_of_play,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.networks import networks_around
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.plays import Play
@@ -114,7 +114,7 @@ def test_a_host_whose_name_does_not_fit_is_left_out_only_if_no_play_uses_it():
     groups = {"web": ["a", "b"], "switches": ["Core Switch"]}
     proposal = proposed(hosts, texts={"site.yml": "- {hosts: web, tasks: []}"}, groups=groups)
     assert [host.name for host in proposal.hosts] == ["a", "b"]
-    assert any("'Core Switch'" in warning for warning in proposal.warnings)
+    assert proposal.other_hosts == ["all", "!web"]
     with pytest.raises(InputError, match="--inventory: given the host 'Core Switch'"):
         proposed(hosts, groups=groups)
 
@@ -485,7 +485,7 @@ def test_the_load_stays_open_unless_it_is_given_and_a_url_gets_both_kinds_of_con
      ("db", False)],
 )  # fmt: skip
 def test_a_play_has_the_hosts_of_its_pattern(pattern, expected):
-    assert is_in_play(Play(pattern), ["a", "all", "web"]) is expected
+    assert ("a" in hosts_of_play(Play(pattern), inventory_of(TWO).patterns())) is expected
 
 
 @given(

@@ -27,12 +27,13 @@ from ...twin.survey.files import MAX_FILES, Files
 from ...twin.survey.hosts import describe_hosts
 from ...twin.survey.obstacles import Installation
 from ...twin.survey.packages import available_packages
-from ...twin.survey.plays import Play, PlayReader
+from ...twin.survey.plays import PlayReader
 from ...twin.survey.proposal import Survey, propose
 from ...twin.survey.releases import ANY_RELEASE, Release
 from ...twin.survey.request import (
     TwinRequest,
     extra_variables,
+    host_limit,
     inventory_paths,
     option_values,
     playbook_paths,
@@ -153,13 +154,14 @@ def _survey(
     files.bombs.check_inventories(inventories)
     files.bombs.check_folders((folder / playbooks[0]).parent)
     extra = extra_variables(arguments, files)
+    limit = host_limit(arguments, files)
     vagrantfiles = read_vagrantfiles(files)
     with ansible.private_folder() as private, ThreadPoolExecutor() as pool:
         collections = asking.installed_collections(ansible, [(folder / one).parent for one in playbooks])
         collections_path = list(dict.fromkeys((collections or {}).values()))
         read_plays = partial(_read_plays, files, playbooks, asking.roles_path(ansible), collections_path)
         # The reader refuses YAML bombs, so it goes before the commands in which Ansible would expand them.
-        plays = read_plays(ANY_RELEASE)
+        plays = read_plays(ANY_RELEASE).plays
         vault = vault_environment(passwords, private, private)
         syntax = pool.submit(asking.check_syntax, ansible, checked, vault)
         inventory = _read_hosts(ansible, inventories, passwords, playbooks[0])
@@ -167,10 +169,11 @@ def _survey(
         syntax_errors = syntax.result()
 
     # The facts of a distribution choose tasks and files, so the plays are read again once it is known.
-    hosts = list(describe_hosts(inventory, plays, extra, secrets, ANY_RELEASE).values())
+    hosts = list(describe_hosts(inventory, plays, extra, secrets, ANY_RELEASE, limit).values())
     distributions = site_distributions(hosts, trial_systems(files, vagrantfiles, hosts))
-    plays = read_plays(distributions.release)
-    hosts = list(describe_hosts(inventory, plays, extra, secrets, distributions.release).values())
+    reader = read_plays(distributions.release)
+    plays = reader.plays
+    hosts = list(describe_hosts(inventory, plays, extra, secrets, distributions.release, limit).values())
     texts = files.texts_below(folder)
     installation = Installation(
         ansible.version,
@@ -190,6 +193,7 @@ def _survey(
         default_user=users[-1],
         default_python=ansible.settings.get("INTERPRETER_PYTHON", ""),
         packages=available_packages(distributions.release),
+        unread_playbooks=reader.unread,
     )
     warnings = ["\n  ".join(["The syntax check fails:", *syntax_errors])] if syntax_errors else []
     warnings += inventory.warnings
@@ -206,11 +210,11 @@ def _read_plays(
     roles_path: Sequence[Path],
     collections_path: Sequence[Path],
     release: Release,
-) -> list[Play]:
+) -> PlayReader:
     reader = PlayReader(files, roles_path, collections_path, release)
     for playbook in playbooks:
         reader.read_named(playbook, files.folder)
-    return reader.plays
+    return reader
 
 
 def _read_hosts(

@@ -10,9 +10,7 @@ from ipaddress import IPv4Address, IPv4Network
 from .hosts import Host
 
 # Python's `is_private` also covers the networks for documentation, which stand for public ones.
-_PRIVATE_NETWORKS = tuple(
-    map(IPv4Network, ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10"))
-)
+PRIVATE_NETWORKS = tuple(map(IPv4Network, ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10")))
 _SIGNS_OF_TRANSLATION = {
     "EC2": (r"(instance_id|ec2_id)$", r"i-[0-9a-f]{8,17}$"),
     "Azure": (r"(^|_)id$", r"/subscriptions/"),
@@ -25,7 +23,7 @@ _SIGNS_OF_TRANSLATION = {
 
 def is_private(address: IPv4Address) -> bool:
     """Return whether an address is one for private networks."""
-    return any(address in network for network in _PRIVATE_NETWORKS)
+    return any(address in network for network in PRIVATE_NETWORKS)
 
 
 def translates_public_addresses(host: Host) -> bool:

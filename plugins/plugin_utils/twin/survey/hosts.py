@@ -5,13 +5,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
-from fnmatch import fnmatchcase
 from functools import cached_property
 from typing import Any
 
-from ..inventory import SiteInventory
+from ..host_patterns import HostPatterns
+from ..inventory import LOCAL_NAMES, SiteInventory
 from .plays import Play, Task
 from .releases import DEFAULT_RELEASE, Release
 from .variables import UNKNOWN, Variables, leaves
@@ -31,6 +31,9 @@ class Host:
     from_inventory: Mapping[str, Any]
     overriding: Mapping[str, Any]
     """The variables that go before those of the inventory and the plays."""
+    is_within_limit: bool = True
+    controller_names: Collection[str] = LOCAL_NAMES
+    """The names that stand for the controller in its inventory."""
 
     @cached_property
     def tasks(self) -> list[Task]:
@@ -67,9 +70,18 @@ def describe_hosts(
     extra: Mapping[str, Any] | None = None,
     secret_names: Collection[str] = (),
     release: Release = DEFAULT_RELEASE,
+    limit: str = "",
 ) -> dict[str, Host]:
-    """Return all hosts. `extra` has the variables of `-e`, and `secret_names` those that a vault sets."""
-    groups = {group: inventory.members(group) for group in inventory.listing if group != "_meta"}
+    """Return all hosts. `extra` has the variables of `-e`, and `secret_names` those that a vault sets.
+
+    A host outside the `limit` is in no play.
+    """
+    patterns = inventory.patterns()
+    groups = patterns.groups
+    within_limit = patterns.select(patterns.terms([limit or "all"]))
+    given = {"ansible_limit": limit, **(extra or {})} if limit else extra
+    played = {play: hosts_of_play(play, patterns, given) & within_limit for play in plays}
+    controller_names = {*LOCAL_NAMES, *filter(inventory.is_controller, groups["all"])}
     members = {group: set(names) for group, names in groups.items()}
     hostvars: dict[str, Variables] = {}
     overriding = {**(extra or {}), **dict.fromkeys(secret_names, UNKNOWN)}
@@ -77,7 +89,7 @@ def describe_hosts(
     for name in inventory.hosts:
         own_groups = [group for group in groups if name in members[group] and group not in IMPLICIT_GROUPS]
         from_inventory = inventory.variables.get(name, {})
-        own_plays = [play for play in plays if is_in_play(play, [name, "all", *own_groups], extra)]
+        own_plays = [play for play in plays if name in played[play]]
         written: dict[str, Any] = {}
         for layer in (*(p.defaults for p in own_plays), from_inventory, *(p.variables for p in own_plays)):
             written |= layer
@@ -91,35 +103,50 @@ def describe_hosts(
             "hostvars": hostvars,
         }
         hostvars[name] = Variables(written, special)
-        hosts[name] = Host(name, own_groups, hostvars[name], own_plays, from_inventory, overriding)
+        hosts[name] = Host(
+            name,
+            own_groups,
+            hostvars[name],
+            own_plays,
+            from_inventory,
+            overriding,
+            name in within_limit,
+            controller_names,
+        )
     return hosts
 
 
-def is_in_play(play: Play, names: Sequence[str], extra: Mapping[str, Any] | None = None) -> bool:
-    """Return whether a play's pattern matches a host with these `names`, its own and those of its groups."""
-    terms = list(_terms(play, extra))
-    wanted = [term for term in terms if term[0] not in "!&"] or ["all"]
-    return (
-        any(UNKNOWN in term or _matches(term, names) for term in wanted)
-        and all(_matches(term[1:], names) for term in terms if term[0] == "&")
-        and not any(_matches(term[1:], names) for term in terms if term[0] == "!")
-    )
+def controller_of(hosts: Sequence[Host], plays: Sequence[Play]) -> Host:
+    """Return the machine on which Ansible runs, with the plays that name it. `hosts` must not be empty."""
+    first = hosts[0]
+    patterns = HostPatterns(first.variables["groups"])
+    own_plays = []
+    written: dict[str, Any] = {}
+    for play in plays:
+        terms = _terms(play, patterns, first.overriding)
+        if {*terms, *patterns.select(terms)} & set(first.controller_names):
+            own_plays.append(play)
+            written |= play.defaults | play.variables
+    special = {name: first.variables[name] for name in ("groups", "hostvars")}
+    variables = Variables({**written, **first.overriding}, special)
+    return Host("localhost", [], variables, own_plays, {}, first.overriding, True, first.controller_names)
 
 
-def _terms(play: Play, extra: Mapping[str, Any] | None = None) -> Iterator[str]:
-    pattern = Variables({**play.variables, **(extra or {})}).resolve(play.hosts)
-    for _path, text in leaves(pattern):
-        without_ranges = re.sub(r"\[-?\d*[:-]?\d*\]", "", text)
-        yield from re.findall(r"[^\s,:;]+", without_ranges)
+def hosts_of_play(play: Play, patterns: HostPatterns, extra: Mapping[str, Any] | None = None) -> set[str]:
+    """Return the hosts that a play may have. A part of its pattern that cannot be resolved excludes none."""
+    terms = []
+    for term in _terms(play, patterns, extra):
+        if UNKNOWN not in term:
+            terms.append(term)
+        elif term[0] not in "!&":
+            terms.append("all")
+    return patterns.select(terms)
 
 
-def _matches(term: str, names: Sequence[str]) -> bool:
-    if not term.startswith("~"):
-        return any(fnmatchcase(name, term) for name in names)
-    try:
-        return any(re.match(term[1:], name) for name in names)
-    except re.error:
-        return False
+def _terms(play: Play, patterns: HostPatterns, extra: Mapping[str, Any] | None = None) -> list[str]:
+    pattern = Variables({**play.variables, **(extra or {})}, {"groups": patterns.groups}).resolve(play.hosts)
+    texts = [UNKNOWN if "{%" in text else text for _path, text in leaves(pattern)]
+    return patterns.terms(texts)
 
 
 def one_of_each_kind(hosts: Sequence[Host]) -> dict[Host, Host]:
@@ -138,7 +165,8 @@ def cut_down(hosts: Sequence[Host], per_group: int) -> list[Host]:
     for host in hosts:
         for group in host.groups or ["ungrouped"]:
             groups.setdefault(group, []).append(host)
-    named = {term for play in {play for host in hosts for play in host.plays} for term in _terms(play)}
+    plays = {play for host in hosts for play in host.plays}
+    named = {term for play in plays for term in _terms(play, HostPatterns({}))}
     chosen = {host for host in hosts if host.name in named}
     for members in sorted(groups.values(), key=len):
         missing = per_group - len(chosen.intersection(members))

@@ -70,6 +70,8 @@ class Layout:
     lab_subnet: IPv4Network
     ipv6: Sequence[IPv6Address] = ()
     """The logins and floating addresses that the twin lacks, as it has only IPv4."""
+    moved: Sequence[IPv4Address] = ()
+    """The site's addresses for which the twin has no network."""
 
     @property
     def addresses(self) -> set[IPv4Address]:
@@ -95,7 +97,8 @@ def lay_out(hosts: Sequence[Host], left_out: Sequence[Host], around: Surrounding
     floating_by_host = {host.name: _floating_addresses(placements[host], logins) for host in everyone}
     all_floating = set(chain.from_iterable(floating_by_host.values()))
     floating = list(dict.fromkeys(chain.from_iterable(floating_by_host[host.name] for host in hosts)))
-    by_host = own_addresses(everyone, around.hints, all_floating)
+    further_logins = {as_address(login_target(host)) for host in left_out[MAX_COMPARED:]} - logins
+    by_host = own_addresses(everyone, around.hints, {*all_floating, *filter(None, further_logins)})
 
     used: set[IPv4Interface] = set()
     for kind in {kinds[host] for host in hosts}:
@@ -110,7 +113,16 @@ def lay_out(hosts: Sequence[Host], left_out: Sequence[Host], around: Surrounding
         known += [own.address for own in by_host[host.name]]
         translated.update(own.address for own in by_host[host.name] if own.is_translated)
     unaddressed = [host for host in hosts if not by_host[host.name]]
-    plan = _Plan(networks_around(known, mentioned, len(unaddressed)), mentioned, floating, around)
+    networks = networks_around(known, mentioned, len(unaddressed))
+    moved = [address for address in known if not any(is_usable(address, network) for network in networks)]
+    if moved:
+        known = [address for address in known if address not in moved]
+        floating = [address for address in floating if address not in moved]
+        for host in hosts:
+            by_host[host.name] = [own for own in by_host[host.name] if own.address not in moved]
+            floating_by_host[host.name] = [one for one in floating_by_host[host.name] if one not in moved]
+        networks = networks_around(known, mentioned, sum(not by_host[host.name] for host in hosts))
+    plan = _Plan(networks, mentioned, floating, around)
     if not plan.networks:
         plan.networks.append(
             _likeliest_network(used, mentioned, len(hosts)) or plan.spare_network(len(hosts))
@@ -132,7 +144,8 @@ def lay_out(hosts: Sequence[Host], left_out: Sequence[Host], around: Surrounding
         named[host.name] = plan.name(on_interfaces, uses[host], site_uses)
         named[host.name] |= _name_translated(addresses, {*named[host.name], *(use.name for use in site_uses)})
     needed = {*known, *(one.ip for one in used if one.network.prefixlen == 32)}
-    return replace(plan.finish(named, gateways_of(hosts), needed), ipv6=_ipv6_addresses(hosts, placements))
+    layout = plan.finish(named, gateways_of(hosts), needed)
+    return replace(layout, ipv6=_ipv6_addresses(hosts, placements), moved=moved)
 
 
 def _floating_addresses(placements: Sequence[Placement], logins: Collection[object]) -> list[IPv4Address]:
@@ -293,7 +306,7 @@ def _likeliest_network(
     if not subnets:
         return None
     smallest = max(sorted(subnets), key=lambda network: network.prefixlen)
-    return networks_around([smallest[1]], mentioned, host_count)[0]
+    return next(iter(networks_around([smallest[1]], mentioned, host_count)), None)
 
 
 def _interface_uses(

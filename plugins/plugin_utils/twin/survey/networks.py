@@ -10,6 +10,7 @@ from itertools import pairwise, takewhile
 
 from ....module_utils.lab.site_node import OUTSIDE_ADDRESS
 from ...cluster.twin import MAX_NETWORKS
+from .clouds import PRIVATE_NETWORKS
 
 DEFAULT_PREFIX = 24
 # A shorter prefix, as in 10.0.0.0/8, is a rule of a firewall and not a subnet.
@@ -22,10 +23,11 @@ FORBIDDEN = tuple(map(IPv4Network, ("0.0.0.0/8", "127.0.0.0/8", "224.0.0.0/3", O
 def networks_around(
     addresses: Collection[IPv4Address], mentioned: Collection[IPv4Interface], extra_hosts: int = 0
 ) -> list[IPv4Network]:
-    """Return networks that hold the addresses, with the prefixes that the repository mentions, or else /24.
+    """Return networks for the addresses, with the prefixes that the repository mentions, or else /24.
 
     Each has room for a router, an observer and `extra_hosts` on addresses that are not mentioned. If there
-    are more than a twin can have, as with a cloud's public addresses, the nearest ones are joined.
+    are more than a twin can have, the nearest private ones are joined. Public ones never are, as the twin
+    could not download from any host between them. So the last addresses may be left without a network.
     """
     taken = {*addresses, *(one.ip for one in mentioned)}
     with_prefix = [one for one in mentioned if one.network.prefixlen in PREFIXES]
@@ -37,24 +39,37 @@ def networks_around(
                 is_usable(address, network) and _room(network, taken) >= SPARE_ADDRESSES + extra_hosts
             ):
                 network = network.supernet()
-            networks.append(network)
+            if not any(map(network.overlaps, FORBIDDEN)):
+                networks.append(network)
     networks = _without_inner(networks)
     while len(networks) > MAX_NETWORKS:
         joined = [_common_network(*pair) for pair in pairwise(networks)]
-        allowed = [network for network in joined if not any(map(network.overlaps, FORBIDDEN))]
-        if not allowed:
+        private = [network for network in joined if _is_private_network(network)]
+        if not private:
             break
-        networks = _without_inner([*networks, max(allowed, key=lambda network: network.prefixlen)])
-    return networks
+        networks = _without_inner([*networks, max(private, key=lambda network: network.prefixlen)])
+    in_order_of_addresses = dict.fromkeys(
+        network for address in addresses for network in networks if address in network
+    )
+    return sorted(list(in_order_of_addresses)[:MAX_NETWORKS])
+
+
+def _is_private_network(network: IPv4Network) -> bool:
+    return any(map(network.subnet_of, PRIVATE_NETWORKS))
 
 
 def _mentioned_network(address: IPv4Address, with_prefix: Sequence[IPv4Interface]) -> IPv4Network:
     """Return the smallest network around an address; one of an interface goes before one of a rule."""
     around = [one for one in with_prefix if is_usable(address, one.network)]
-    of_interfaces = [one for one in around if one.ip != one.network.network_address]
-    networks = (one.network for one in of_interfaces or around)
+    of_interfaces = [one.network for one in around if one.ip != one.network.network_address]
+    # A rule's wide public network is that of a provider or a campus, which also has others' servers.
+    of_rules = [
+        one.network
+        for one in around
+        if one.network.prefixlen >= DEFAULT_PREFIX or _is_private_network(one.network)
+    ]
     default = IPv4Network((address, DEFAULT_PREFIX), strict=False)
-    return max(networks, key=lambda network: network.prefixlen, default=default)
+    return max(of_interfaces or of_rules, key=lambda network: network.prefixlen, default=default)
 
 
 def _room(network: IPv4Network, taken: Collection[IPv4Address]) -> int:

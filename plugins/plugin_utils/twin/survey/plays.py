@@ -55,6 +55,9 @@ class Task:
     """The name of the role that it is part of, if any."""
     keywords: Mapping[str, Any] = field(default_factory=dict)
     """Its keys besides the module, such as `vars` and `with_items`."""
+    delegate_to: Any = None
+    """As the task, or else its block or role, has it."""
+    loop_variable: str = "item"
 
     @property
     def short_module(self) -> str:
@@ -82,6 +85,7 @@ class Play:
     """The place that names each file that it needs, and that the repository lacks."""
     collections: list[str] = field(default_factory=list)
     """Those in which it finds roles by their short names."""
+    gathers_facts: bool = True
 
 
 @dataclass(frozen=True)
@@ -95,12 +99,14 @@ class _Scope:
     may_fail: bool = False
     is_handler: bool = False
     role: str = ""
+    delegate_to: Any = None
 
     def under(self, entry: Mapping[str, Any]) -> _Scope:
         conditions = [*self.conditions, *_as_list(entry.get("when"))]
         never_fails = entry.get("failed_when") is False
         may_fail = self.may_fail or never_fails or bool(entry.get("ignore_errors") or entry.get("rescue"))
-        return replace(self, conditions=conditions, may_fail=may_fail)
+        delegate_to = entry.get("delegate_to", self.delegate_to)
+        return replace(self, conditions=conditions, may_fail=may_fail, delegate_to=delegate_to)
 
 
 class PlayReader:
@@ -117,6 +123,8 @@ class PlayReader:
         release: Release = DEFAULT_RELEASE,
     ):
         self.plays: list[Play] = []
+        self.unread: list[str] = []
+        """The playbooks that it has not found, or that a vault hides."""
         self._files = files
         self._roles_path = roles_path
         self._collections_path = collections_path
@@ -126,8 +134,11 @@ class PlayReader:
 
     def read_named(self, name: str, folder: Path, including: Sequence[Path] = ()) -> None:
         """Add the plays of a playbook that is named by its collection, or else by its path from a folder."""
-        if path := self._playbook_in_collection(name) or _find(name, [folder]):
+        path = self._playbook_in_collection(name) or _find(name, [folder])
+        if path:
             self.read_playbook(path, including)
+        if not (path and isinstance(self._files.data(path), list)):
+            self.unread.append(name.replace(UNKNOWN, "…"))
 
     def _playbook_in_collection(self, name: str) -> Path | None:
         match = _IN_COLLECTION.fullmatch(name)
@@ -154,6 +165,7 @@ class PlayReader:
     def _read_play(self, entry: Mapping[str, Any], path: Path) -> None:
         play = Play(entry["hosts"], entry.get("remote_user") or entry.get("user"))
         play.collections = [*self._collections_around(path), *map(str, _as_list(entry.get("collections")))]
+        play.gathers_facts = entry.get("gather_facts") not in (False, "false", "no")
         self.plays.append(play)
         scope = _Scope(play, [path.parent])
         for variables in _mappings(_as_list(entry.get("vars"))):
@@ -265,7 +277,7 @@ class PlayReader:
                     self._read_tasks(entry["rescue"], path, replace(inner, play=aside))
             elif task := parse_task(entry, self._files.name(path), inner.conditions):
                 placed = replace(task, may_fail=inner.may_fail, is_handler=inner.is_handler, role=inner.role)
-                scope.play.tasks.append(placed)
+                scope.play.tasks.append(replace(placed, delegate_to=inner.delegate_to))
                 self._follow(task, path, inner)
 
     def _follow(self, task: Task, path: Path, scope: _Scope) -> None:
@@ -347,6 +359,7 @@ def parse_task(entry: Mapping[Any, Any], file: str, conditions: Sequence[Any] = 
         keys.get("remote_user"),
         keywords={key: value for key, value in keys.items() if key != module},
         is_delegated=any(key in keys for key in ("delegate_to", "local_action", "connection")),
+        loop_variable=str(_named(keys.get("loop_control")).get("loop_var", "item")),
     )
 
 

@@ -10,22 +10,25 @@ from dataclasses import dataclass
 from ....module_utils.mistake import Mistake
 from ....module_utils.values import quoted
 from ....module_utils.words import counted, size
+from ...cluster.description import RESERVED_NAMES
 from ...cluster.inventory_names import group_warnings, host_name_problem
 from ...inputs.validation import InputError
 from . import obstacles
 from .addresses import aliases_of, login_target, names_of
 from .distribution import Distributions
 from .downloads import DEBIAN_MIRROR, download_hosts, unreachable_repositories
-from .hosts import Host, cut_down, one_of_each_kind
+from .hosts import Host, one_of_each_kind
 from .layout import Layout, lay_out
 from .obstacles import Installation, few
 from .packages import assumed_packages, missing_packages, snap_tasks
 from .plays import Play
+from .reach import choose_hosts, pattern_for
 from .surroundings import Surroundings
 from .users import login_users
 from .variables import UNKNOWN
 
 MAX_NODES = 250
+FIRST_OBSERVER = "observer1"
 USUAL_NODE_BYTES = 2**29
 """What a node of a small site uses while it is deployed."""
 OBSERVER_BYTES = 2**30
@@ -45,6 +48,7 @@ class Survey:
     default_python: str = ""
     packages: Collection[str] | None = None
     """The names that the twin's apt accepts, if they are known."""
+    unread_playbooks: Sequence[str] = ()
 
 
 @dataclass(frozen=True)
@@ -60,17 +64,16 @@ class Proposal:
     needs_kernel: bool
     image_line: str
     warnings: Sequence[str]
+    other_hosts: Sequence[str] = ()
+    """The pattern for `twin.other_hosts`."""
 
 
 def propose(survey: Survey, hosts_per_group: int | None = None) -> Proposal:
     """Return the twin of a site; raises InputError if the site has no hosts, or too many."""
-    misnamed = [host for host in survey.hosts if not host.plays and host_name_problem(host.name)]
-    # If all hosts are such, the error should be about their names, and not about an empty inventory.
-    hosts = [host for host in survey.hosts if host not in misnamed] or misnamed
-    if hosts_per_group:
-        hosts = cut_down(hosts, hosts_per_group)
+    reach = choose_hosts(survey.hosts, survey.plays, hosts_per_group, survey.unread_playbooks)
+    hosts = reach.hosts
     _check_count(len(hosts), hosts_per_group)
-    if problems := list(filter(None, (host_name_problem(host.name) for host in hosts))):
+    if problems := list(_name_problems(hosts)):
         raise InputError(problems)
     chosen = set(hosts)
     left_out = [host for host in survey.hosts if host not in chosen]
@@ -95,11 +98,12 @@ def propose(survey: Survey, hosts_per_group: int | None = None) -> Proposal:
         *obstacles.shared_machines(hosts),
         *obstacles.missing_python("interpreter_python in ansible.cfg", survey.default_python, release),
         *kernel,
-        *_name_warnings(hosts, misnamed),
+        *reach.warnings,
+        *group_warnings(group for host in hosts for group in host.groups),
         *_gaps(hosts, users),
         *_missing_addresses(layout, survey.around, left_out),
         *_download_warnings(downloads, unreachable_repositories(kinds, own_names)),
-        *_memory_warning(len(hosts), survey.memory_bytes),
+        *_memory_warning(len(hosts), survey.memory_bytes, hosts_per_group),
     ]
     if survey.plays and not any(host.plays for host in hosts):
         warnings.append("No play matches a host of this inventory, so the playbooks will deploy nothing.")
@@ -114,6 +118,7 @@ def propose(survey: Survey, hosts_per_group: int | None = None) -> Proposal:
         needs_kernel=bool(kernel),
         image_line=survey.distributions.image_line(),
         warnings=warnings,
+        other_hosts=pattern_for(reach.others, survey.hosts),
     )
 
 
@@ -123,28 +128,41 @@ def _check_count(count: int, hosts_per_group: int | None) -> None:
             Mistake("--inventory", given="one without hosts", allowed="one with a host other than localhost")
         )
     if count > MAX_NODES:
-        advice = "a smaller --hosts-per-group or inventory" if hosts_per_group else "--hosts-per-group 2"
+        advice = _fewer_hosts(hosts_per_group)
         raise InputError(
             Mistake("--inventory", given=f"{count:,} hosts", allowed=f"at most {MAX_NODES}; try {advice}")
         )
 
 
-def _memory_warning(count: int, memory_bytes: int) -> Iterator[str]:
+def _fewer_hosts(hosts_per_group: int | None) -> str:
+    """Return the option that makes a twin smaller."""
+    return "--hosts-per-group 2" if hosts_per_group not in (1, 2) else "`-- --limit HOSTS`"
+
+
+def _memory_warning(count: int, memory_bytes: int, hosts_per_group: int | None) -> Iterator[str]:
     needed = count * USUAL_NODE_BYTES + OBSERVER_BYTES
     if needed > memory_bytes:
         yield (
             f"{counted(count, 'host')} need about {size(needed)} of memory, and this machine has "
-            f"{size(memory_bytes)}. Remove nodes, or start again with --hosts-per-group 2."
+            f"{size(memory_bytes)}. Remove nodes, or start again with {_fewer_hosts(hosts_per_group)}."
         )
 
 
-def _name_warnings(hosts: Sequence[Host], misnamed: Sequence[Host]) -> Iterator[str]:
-    yield from group_warnings(group for host in hosts for group in host.groups)
-    if misnamed:
-        yield (
-            f"The twin leaves out {few([quoted(host.name) for host in misnamed])}: "
-            "no play uses such a host, and cluster.yml does not take its name."
-        )
+def _name_problems(hosts: Sequence[Host]) -> Iterator[Mistake]:
+    """Yield a mistake in the inventory for each host whose name `cluster.yml` would refuse."""
+    taken = {*RESERVED_NAMES, FIRST_OBSERVER}
+    for host in hosts:
+        if problem := host_name_problem(host.name):
+            yield problem
+        elif host.name.lower() in taken:
+            allowed = "a name that neither the testbed nor another host has, in any case"
+            yield Mistake(
+                "--inventory",
+                given=f"the host {quoted(host.name)}",
+                allowed=allowed,
+                advice="rename it there",
+            )
+        taken.add(host.name.lower())
 
 
 def _gaps(hosts: Sequence[Host], users: Sequence[str]) -> Iterator[str]:
@@ -160,9 +178,15 @@ def _gaps(hosts: Sequence[Host], users: Sequence[str]) -> Iterator[str]:
 
 def _missing_addresses(layout: Layout, around: Surroundings, left_out: Sequence[Host]) -> Iterator[str]:
     """Yield a sentence on each kind of address that the repository has and the twin lacks."""
-    if layout.missing:
+    if layout.moved:
         yield (
-            f"The playbooks mention {few([str(address) for address in layout.missing])}, which no node has. "
+            f"The twin has no network for {few([str(address) for address in layout.moved])}, "
+            "so these will not answer. A host without another address gets one that is made up."
+        )
+    of_left_out = {login_target(host) for host in left_out}  # `up` names those that the site calls
+    if missing := [str(address) for address in layout.missing if str(address) not in of_left_out]:
+        yield (
+            f"The playbooks mention {few(missing)}, which no node has. "
             "Add a floating address to twin.floating_addresses; any other will not answer."
         )
     names_left_out = {name for host in left_out for name in names_of(host)}

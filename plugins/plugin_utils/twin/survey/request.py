@@ -140,6 +140,16 @@ def option_values(arguments: Sequence[str], short: str, long: str) -> Iterator[s
             yield argument.removeprefix(short).removeprefix("=")
 
 
+def host_limit(arguments: Sequence[str], files: Files) -> str:
+    """Return the pattern of the last `--limit`, with the hosts of each `@FILE` in it; empty without one."""
+    limits = ["", *option_values(arguments, "-l", "--limit")]
+    parts = []
+    for part in limits[-1].split(","):
+        is_file_name = part.startswith("@")
+        parts += files.text(_expanded(part[1:], files.folder)).split() if is_file_name else [part]
+    return ",".join(parts)
+
+
 def extra_variables(arguments: Sequence[str], files: Files) -> dict[str, Any]:
     """Return the variables of `-e`, as far as they can be read; raises InputError for a YAML bomb."""
     variables: dict[str, Any] = {}

@@ -23,6 +23,8 @@ def _needed_users(host: Host, default: str) -> Iterator[str]:
     """Yield each login on a host, unless an earlier task has created its user."""
     variables = host.variables
     created: set[str] = set()
+    if not host.plays:  # tasks are only delegated to it
+        yield variables.text("ansible_ssh_user", "ansible_user") or default
     for play in host.plays:
         # Ansible prefers the variable to the keyword.
         in_play = {**host.from_inventory, **play.variables, **host.overriding}

@@ -48,6 +48,10 @@ class Variables(Mapping[str, Any]):
     def __len__(self) -> int:
         return len(self.written)
 
+    def with_value(self, name: str, value: Any) -> Variables:
+        """Return these variables and one more, such as the item of a loop."""
+        return Variables(self.written, {**self._resolved, name: value})
+
     def text(self, *names: str) -> str:
         """Return the first of these variables that is set, as text; empty if none is."""
         return next((str(self[name]).strip() for name in names if self.get(name) not in (None, "")), "")

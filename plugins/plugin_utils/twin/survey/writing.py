@@ -118,6 +118,9 @@ def _twin_lines(how_to_run: Mapping[str, Any], proposal: Proposal) -> Iterator[s
         if value:
             yield f"{key}: {scalar(value) if isinstance(value, str) else flow_list(value)}"
     yield f"users: {flow_list(proposal.users)} # who must exist before the playbooks run; they may use sudo"
+    if proposal.other_hosts:
+        yield "# Templates see these hosts of the inventory, although the twin lacks them."
+        yield f"other_hosts: {flow_list(proposal.other_hosts)}"
     yield "networks:"
     for network, gateway in layout.networks.items():
         yield f"  - {{subnet: {network}, gateway: {gateway}}}" if gateway else f"  - {{subnet: {network}}}"
