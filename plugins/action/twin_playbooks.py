@@ -20,7 +20,7 @@ from ..plugin_utils.ansible_adapter.main_process import is_attended
 from ..plugin_utils.ansible_adapter.twin_action import TwinAction
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.records.origins import write_origins
-from ..plugin_utils.records.stood_in import stood_in_lines
+from ..plugin_utils.records.stood_in import read_stood_in, stood_in_lines
 from ..plugin_utils.twin import unfinished
 from ..plugin_utils.twin.call_watch import store_calls, watching_calls
 from ..plugin_utils.twin.deployed_state import PLAYBOOK_TIME
@@ -28,6 +28,7 @@ from ..plugin_utils.twin.failure import FAILURE_FILE, explain_absent_hosts, expl
 from ..plugin_utils.twin.inputs import stored
 from ..plugin_utils.twin.kernel_limits import settings_without_effect
 from ..plugin_utils.twin.playbooks import Deployment, PlaybookResult
+from ..plugin_utils.twin.secret_stand_in import unused_values_warning
 from ..plugin_utils.twin.unit_logs import HostReport, ask_hosts, describe_logs
 from ..plugin_utils.users_ansible.installation import find_ansible
 
@@ -59,6 +60,9 @@ class ActionModule(TwinAction):
                 reports = self._show_failed_units(deployment, result, began_s, show)
                 on_absent_hosts = explain_absent_hosts(result, deployment.absent, calls)
                 return self._failure(result, reports, undone, on_absent_hosts)
+            given = self.lab.site.twin.stand_ins.given_secrets
+            if unused := unused_values_warning(given, read_stood_in(self.paths.home)):
+                show(f"warning   {unused}")
         store_calls(self.paths, calls)
         write_origins(self.paths.home, result.origins)
         write_json(self.paths.home / PLAYBOOK_TIME, round(time.monotonic() - began_s, 1))

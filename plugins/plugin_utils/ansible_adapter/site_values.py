@@ -44,7 +44,8 @@ def hide_secrets(task_vars: Mapping[str, Any]) -> None:
     if twin and "testbed_state_dir" in task_vars:
         inputs = stored(LabPaths(Path(task_vars["testbed_state_dir"]), twin.original_id).secrets)
         if inputs:
-            hide_everywhere(known_secrets(inputs, source_files(twin.folder, twin.site.twin)))
+            given = twin.site.twin.stand_ins.given_secrets or {}
+            hide_everywhere(known_secrets(inputs, source_files(twin.folder, twin.site.twin), given.values()))
 
 
 def _refresh(path: Path, twin: TwinLab, task_vars: Mapping[str, Any]) -> None:

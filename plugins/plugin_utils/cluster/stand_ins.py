@@ -4,11 +4,12 @@
 
 from __future__ import annotations
 
-from typing import Annotated
+from typing import Annotated, Any
 
-from pydantic import BeforeValidator, Field
+from pydantic import BeforeValidator, Field, field_validator
 
-from ...module_utils.values import text
+from ...module_utils.mistake import Mistake, Mistakes
+from ...module_utils.values import quoted, text
 from ..inputs.hand_written import HandWritten
 
 MAX_NOTIFIED_HOSTS = 50
@@ -35,5 +36,33 @@ class StandIns(HandWritten):
     """
     secrets: bool | dict[str, str] = False
     """Whether a lookup in a store of secrets gets a made-up value. A mapping also gives the values of some
-    keys.
+    [keys](secrets.md#keys).
     """
+
+    @field_validator("secrets", mode="before")
+    @classmethod
+    def _check_secrets(cls, given: Any) -> Any:
+        """Refuse a wrong form without showing a value."""
+        if isinstance(given, bool):
+            return given
+        if not isinstance(given, dict):
+            allowed = 'true, false, or a mapping of keys to values, such as {db/password: "abc"}'
+            raise Mistake(given="a list" if isinstance(given, list) else "a single value", allowed=allowed)
+        mistakes = []
+        for key, value in given.items():
+            if not (isinstance(key, str) and key):
+                mistakes.append(Mistake(given=f"the key {quoted(key)}", allowed="a secret's key, in quotes"))
+            elif not isinstance(value, str):
+                mistakes.append(
+                    Mistake(key, given="a value that is no text", allowed="a text; put it in quotes")
+                )
+        if mistakes:
+            raise Mistakes(mistakes)
+        return given
+
+    @property
+    def given_secrets(self) -> dict[str, str] | None:
+        """The values that the user gives, by their keys; None without a stand-in for secrets."""
+        if isinstance(self.secrets, dict):
+            return self.secrets
+        return {} if self.secrets else None

@@ -20,6 +20,7 @@ from .inherited_limits import describe_ceiling, limits_behind
 from .kernel_limits import beyond_containers
 from .playbooks import FailedTask, PlaybookResult
 from .refusals import advise
+from .secret_stand_in import advise_stand_in
 from .unfinished import Unfinished, advice_after_failure
 from .unit_logs import HostReport
 
@@ -43,6 +44,8 @@ def explain_failure(
     if lab.cluster.provider == "container" and result.failed:
         hints = [*_task_hints(result.failed[-1], reports, lab.file), *_unit_hints(reports, lab.file)]
         lines += list(dict.fromkeys(hints))[:MAX_NAMED]
+    if result.failed_lookups:
+        lines.append(advise_stand_in(result.failed_lookups, lab.file))
     lines += advise(result.blocked, lab.file)
     lines.append(
         f"Ansible's output is in {log}. The lab stays up: repeat `testbed up`, or look with `testbed ssh`."

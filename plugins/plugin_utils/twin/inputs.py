@@ -47,7 +47,8 @@ def read_inputs(lab: TwinLab, ansible: UsersAnsible, ask: Ask, warn: Warn = warn
     inventory = read_inventory(ansible, twin.inventories, passwords, twin.playbooks[0])
     if problems := list(_contradictions(lab, inventory)):
         raise Source(lab.file).refused(problems)
-    return Inputs(inventory, passwords, lab.checksum, passwords_read_by(_texts(lab, inventory)))
+    read_passwords = passwords_read_by(_texts(lab, inventory), twin.stand_ins.given_secrets is not None)
+    return Inputs(inventory, passwords, lab.checksum, read_passwords)
 
 
 def _texts(lab: TwinLab, inventory: SiteInventory) -> Iterator[str]:

@@ -25,6 +25,7 @@ from ...module_utils.lab.paths import LabPaths
 from ...module_utils.lab.site_node import OUTSIDE_ADDRESS
 from ..cluster.site import Site
 from ..cluster.twin import LOGIN_PORT
+from ..users_ansible.secret_stores import store_of
 from .inventory import SiteInventory
 from .seal import Seal
 from .serving import Handler, relay
@@ -99,7 +100,7 @@ def names_of(name: str, site: Site) -> list[str]:
     return [name, *host.aliases, *(str(address.ip) for address in host.interfaces.values())]
 
 
-def passwords_read_by(texts: Iterable[str]) -> list[str]:
+def passwords_read_by(texts: Iterable[str], has_secrets_stand_in: bool = False) -> list[str]:
     """Return the variables for a login's password that some text reads, and does not only set. Pure.
 
     Only these keep their values. Ansible resolves a password for every login, and one that comes from a
@@ -107,6 +108,8 @@ def passwords_read_by(texts: Iterable[str]) -> list[str]:
     """
     codes = [_COMMENT.sub("", text) for text in texts]
     lookups = {name.rpartition(".")[2] for code in codes for name in _LOOKUP.findall(code)}
+    if has_secrets_stand_in:
+        lookups = {name for name in lookups if not store_of(name)}
     if lookups - LOCAL_LOOKUPS:
         return []
     return sorted({name for code in codes for name in _READ_PASSWORD.findall(code)})

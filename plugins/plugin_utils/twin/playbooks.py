@@ -21,7 +21,14 @@ from ..cluster.twin_hosts import TwinLab
 from ..inputs.arguments import LOGIN_PROMPT_OPTIONS
 from ..inputs.printable import printable
 from ..records.origins import Origin, parse_origins
-from ..users_ansible import inventory_replay, late_answers, origin_events, task_events, variables
+from ..users_ansible import (
+    inventory_replay,
+    late_answers,
+    origin_events,
+    secret_plugin,
+    task_events,
+    variables,
+)
 from ..users_ansible.handlers import Handlers, parse_handlers
 from ..users_ansible.installation import UsersAnsible, find_ansible
 from ..users_ansible.outcome import Playbook, TaskResult, parse_tasks
@@ -34,13 +41,20 @@ from .inventory import is_list_of_hosts
 from .kernel_limits import beyond_containers
 from .refusals import Refusal, advise
 from .seal import Seal, open_seal
+from .secret_stand_in import (
+    advise_stand_in,
+    lookups_behind,
+    place_secret_hooks,
+    read_failed_lookups,
+    record_keys,
+)
 from .serving import serving
 from .way_out import open_gate, open_proxy
 
 INVENTORY_COPY = "inventory/hosts.testbed-copy"
 SELECTING_OPTIONS = ("-t", "--tags", "--start-at-task")
 ENVIRONMENT = {
-    "ANSIBLE_INVENTORY_ENABLED": f"{inventory_replay.NAME},yaml",
+    "ANSIBLE_INVENTORY_ENABLED": f"{secret_plugin.NAME},{inventory_replay.NAME},yaml",
     "ANSIBLE_INVENTORY_UNPARSED_FAILED": "true",
     "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED": "false",  # the sources have been judged outside the seal
     "ANSIBLE_CACHE_PLUGIN": "memory",  # the user's cache has the facts of the original hosts
@@ -78,6 +92,8 @@ class PlaybookResult:
     """Whether any task has started. After a syntax error, none has."""
     handlers: Handlers = field(default_factory=Handlers)
     origins: Sequence[Origin] = ()
+    failed_lookups: Sequence[str] = ()
+    """The lookups in a store of secrets that may have caused the failure."""
 
 
 @dataclass(frozen=True)
@@ -118,12 +134,15 @@ class Deployment:
             tasks = self._tasks(seal)
             handlers = parse_handlers(seal.read_file(task_events.HANDLERS_FILE))
             origins = parse_origins(seal.read_file(origin_events.FILE), self.lab.folder)
+            lookups = read_failed_lookups(seal)
+        failures = [task for task in tasks if task.status in ("failed", "unreachable")]
         failed = [
             FailedTask(task.host, task.name, task.place, task.action, task.message, task.delegates)
-            for task in tasks
-            if task.status in ("failed", "unreachable")
+            for task in failures
         ]
-        return PlaybookResult(status, failed, blocked, bool(tasks), handlers, origins)
+        return PlaybookResult(
+            status, failed, blocked, bool(tasks), handlers, origins, lookups_behind(failures, lookups)
+        )
 
     def launch(
         self, playbook: Playbook, limit_s: float, must_stop: Callable[[], bool], show: Callable[[str], None]
@@ -135,13 +154,14 @@ class Deployment:
             command = ["timeout", "--signal=KILL", f"{limit_s:.3f}", *self._command(seal, playbook)]
             status = seal.run(command, self.lab.folder, self._environment(seal), show, must_stop)
             tasks = self._tasks(seal)
+            lookups = read_failed_lookups(seal)
         for task in tasks:
             if task.status in ("failed", "unreachable"):
                 task.obstacle = " ".join(
                     self.absent.explain_task(task.delegates or [task.host], task.message)
                 )
             if task.status == "failed" and not task.obstacle:
-                task.obstacle = self._obstacle(task, blocked)
+                task.obstacle = self._obstacle(task, blocked, lookups_behind([task], lookups))
         return status, tasks
 
     def look_up(self, names: Sequence[str]) -> dict[str, str]:
@@ -161,7 +181,9 @@ class Deployment:
             )
             return variables.parse_answers(seal.read_file(f"looking/{variables.ANSWERS}"))
 
-    def _obstacle(self, task: TaskResult, blocked: Sequence[Refusal]) -> str:
+    def _obstacle(self, task: TaskResult, blocked: Sequence[Refusal], failed_lookups: Sequence[str]) -> str:
+        if failed_lookups:
+            return advise_stand_in(failed_lookups, self.lab.file)
         if advice := [line.removesuffix(".") for line in advise(blocked, self.lab.file)]:
             return f"{'. '.join(advice)}."
         limit = beyond_containers(task.action, task.message)
@@ -201,6 +223,7 @@ class Deployment:
             ):
                 yield seal
             blocked += gate.refusals
+            record_keys(seal, self.lab.site.twin.stand_ins.given_secrets)
 
     def _command(self, seal: Seal, playbook: Playbook) -> list[str]:
         twin = self.lab.site.twin
@@ -248,6 +271,8 @@ class Deployment:
         plugin = _add_callback(seal, task_events)
         callbacks = self.ansible.callback_folders
         replay = _add_plugin(seal, inventory_replay, f"inventory_plugins/{inventory_replay.NAME}.py")
+        _add_plugin(seal, secret_plugin, f"inventory_plugins/{secret_plugin.NAME}.py")
+        place_secret_hooks(seal, self.lab.site.twin.stand_ins.given_secrets)
         return {
             **self.ansible.environment,
             **ENVIRONMENT,

@@ -12,9 +12,12 @@ from ..users_ansible.vault_texts import encrypted_values, named_texts
 from .inputs import Inputs
 
 
-def known_secrets(inputs: Inputs, files: Iterable[Path]) -> set[str]:
-    """Return the vault's passwords, all that is encrypted in some files, and the inventory's passwords."""
-    values = [vault.password for vault in inputs.passwords]
+def known_secrets(inputs: Inputs, files: Iterable[Path], given: Iterable[str] = ()) -> set[str]:
+    """Return the vault's passwords, all that is encrypted in some files, and the inventory's passwords.
+
+    The values that are `given` for the stand-in count too.
+    """
+    values = [*given, *(vault.password for vault in inputs.passwords)]
     for variables in inputs.inventory.variables.values():
         values += [text for name, text in named_texts(variables) if is_certain_secret(name, text)]
     values += encrypted_values(files, inputs.passwords)

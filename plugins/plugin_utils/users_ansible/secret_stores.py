@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 STORES = {
-    "1Password": ("onepassword", "onepassword_doc", "onepassword_raw"),
+    "1Password": ("onepassword", "onepassword_doc", "onepassword_raw", "onepassword_ssh_key"),
     "AWS Secrets Manager": ("aws_secret", "secretsmanager_secret"),
     "AWS SSM": ("aws_ssm", "ssm_parameter"),
     "Azure Key Vault": ("azure_keyvault_secret",),
@@ -13,7 +13,14 @@ STORES = {
     "Conjur": ("conjur_variable",),
     "credstash": ("credstash",),
     "Google Secret Manager": ("gcp_secret_manager",),
-    "HashiCorp Vault": ("hashi_vault", "vault_kv1_get", "vault_kv2_get", "vault_read"),
+    "HashiCorp Vault": (
+        "hashi_vault",
+        "vault_kv1_get",
+        "vault_kv2_get",
+        "vault_login",
+        "vault_read",
+        "vault_token_create",
+    ),
     "keyring": ("keyring",),
     "LastPass": ("lastpass",),
     "pass": ("passwordstore",),
