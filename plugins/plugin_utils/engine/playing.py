@@ -59,6 +59,9 @@ def playing(run: Run, hosts: Hosts, user: User) -> Iterator[None]:
         finally:
             player.is_over.set()
     played.result()
+    if stood_in := hosts.stood_in():  # these playbooks may have added to the list
+        with run.editing() as state:
+            state.stood_in = [entry.model_dump() for entry in stood_in]
     if player.failed_output and not run.state.episode:  # it may have secrets, so no log gets it
         user.output.display(
             "\n".join(["The playbook's last output:", *player.failed_output]), screen_only=True

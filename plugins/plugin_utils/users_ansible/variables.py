@@ -33,6 +33,9 @@ def link_variable_folders(folder: Path, home: Path) -> None:
 def write_playbook(folder: Path, seen_as: Path, home: Path, names: Iterable[str]) -> Path:
     """Write a playbook that looks up variables for every host, and return its path below `seen_as`."""
     link_variable_folders(folder, home)
+    for name in ("collections", "lookup_plugins", "filter_plugins"):  # the variables' templates may need them
+        if (home / name).is_dir():
+            (folder / name).symlink_to(home / name)
     (folder / "action_plugins").mkdir()
     shutil.copyfile(
         Path(__file__).with_name("variable_probe.py"), folder / "action_plugins/testbed_variable.py"

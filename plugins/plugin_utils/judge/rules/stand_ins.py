@@ -12,6 +12,6 @@ from ..evidence import RunEvidence
 
 
 def judge(evidence: RunEvidence) -> Iterator[Judgement]:
-    """Yield one note with all that the twin had stood in for when the run began."""
+    """Yield one note with all that the twin has stood in for, in its deployment and in playbooks."""
     if text := describe_stood_in(checked_stood_in(evidence.records.run.get("stood_in"))):
         yield note(text)
