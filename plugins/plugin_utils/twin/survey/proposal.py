@@ -15,11 +15,13 @@ from ...cluster.inventory_names import group_warnings, host_name_problem
 from ...inputs.validation import InputError
 from . import obstacles
 from .addresses import aliases_of, login_target, names_of
+from .devices import device_warnings
 from .distribution import Distributions
 from .downloads import DEBIAN_MIRROR, download_hosts, unreachable_repositories
 from .hosts import Host, one_of_each_kind
 from .layout import Layout, lay_out
 from .obstacles import Installation, few
+from .outside_services import OutsideServices, find_outside_services
 from .packages import assumed_packages, missing_packages, snap_tasks
 from .plays import Play
 from .reach import choose_hosts, pattern_for
@@ -63,6 +65,7 @@ class Proposal:
     victim: str
     needs_kernel: bool
     image_line: str
+    outside: OutsideServices
     warnings: Sequence[str]
     other_hosts: Sequence[str] = ()
     """The pattern for `twin.other_hosts`."""
@@ -83,9 +86,12 @@ def propose(survey: Survey, hosts_per_group: int | None = None) -> Proposal:
     own_names = {name.lower() for host in survey.hosts for name in (host.name, login_target(host))}
     own_names.update(map(str, layout.addresses))
     downloads = download_hosts(kinds, own_names)
+    outside = find_outside_services(kinds, survey.plays, own_names)
+    downloads = {host: place for host, place in downloads.items() if host not in outside.notified_hosts}
     release = survey.distributions.release
     victim = next((host for host in hosts if host.tasks), hosts[0])
     kernel = [*obstacles.kernel_tasks(kinds), *obstacles.container_tasks(kinds), *snap_tasks(kinds)]
+    kernel += device_warnings(kinds)
     warnings = [
         *obstacles.missing_parts(survey.plays, survey.installation),
         *obstacles.missing_files(kinds),
@@ -98,6 +104,7 @@ def propose(survey: Survey, hosts_per_group: int | None = None) -> Proposal:
         *obstacles.shared_machines(hosts),
         *obstacles.missing_python("interpreter_python in ansible.cfg", survey.default_python, release),
         *kernel,
+        *outside.warnings(),
         *reach.warnings,
         *group_warnings(group for host in hosts for group in host.groups),
         *_gaps(hosts, users),
@@ -117,6 +124,7 @@ def propose(survey: Survey, hosts_per_group: int | None = None) -> Proposal:
         victim.name,
         needs_kernel=bool(kernel),
         image_line=survey.distributions.image_line(),
+        outside=outside,
         warnings=warnings,
         other_hosts=pattern_for(reach.others, survey.hosts),
     )

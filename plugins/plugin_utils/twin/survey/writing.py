@@ -17,6 +17,7 @@ from ..load_proposal import http_load
 from ..open_line import OPEN_LOAD, OPEN_UNITS
 from .hosts import Host
 from .layout import Doubt
+from .outside_services import OutsideServices
 from .proposal import Proposal
 
 CLUSTER = """---
@@ -35,7 +36,7 @@ twin:
 nodes: # the first interface has the default route
 {nodes}
 """
-PROVIDER = "# provider: vm # a container has no kernel modules or swap, and cannot run Docker or Podman\n"
+PROVIDER = "# provider: vm # a container has no kernel modules, swap or devices, and cannot run Docker\n"
 DOWNLOADS = (
     "# Tasks download from these hosts, which are blocked until you remove the # before them.",
     "# A playbook can also write to them: with real secrets, it can change real things there.",
@@ -127,11 +128,23 @@ def _twin_lines(how_to_run: Mapping[str, Any], proposal: Proposal) -> Iterator[s
     yield f"floating_addresses: {flow_list(layout.floating)} # those that move between hosts"
     if layout.reserved:
         yield f"reserved_addresses: {flow_list(layout.reserved)} # not for the observer, which sends the load"
+    yield from _stand_in_lines(proposal.outside)
     if proposal.downloads:
         yield from DOWNLOADS
         yield from (
             f"#   - {scalar(host)} # {printable(place)}" for host, place in proposal.downloads.items()
         )
+
+
+def _stand_in_lines(outside: OutsideServices) -> list[str]:
+    lines = []
+    if outside.certificate_users:
+        lines.append("  certificates: true # by ACME, from an authority that only the twin trusts")
+    if outside.notified_hosts:
+        lines.append(f"  notifications: {flow_list(outside.notified_hosts)} # they answer with success")
+    if outside.secret_stores:
+        lines.append("  secrets: true # lookups get made-up values")
+    return ["stand_ins: # the outside services that the twin plays itself", *lines] if lines else []
 
 
 def _node_line(host: Host, proposal: Proposal) -> str:
