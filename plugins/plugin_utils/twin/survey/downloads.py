@@ -8,8 +8,10 @@ import re
 from collections.abc import Callable, Collection, Iterator, Sequence
 from pathlib import PurePath
 
+from ..outside_hosts import kind_of, with_redirects
 from .hosts import Host
 from .plays import Task
+from .variables import UNKNOWN
 
 MODULES_WITH_URLS = {
     "get_url", "uri", "unarchive", "apt", "apt_key", "apt_repository", "deb822_repository", "git", "pip",
@@ -17,24 +19,41 @@ MODULES_WITH_URLS = {
 }  # fmt: skip
 COMMAND_MODULES = ("command", "shell", "raw")
 FILE_MODULES = ("copy", "template", "lineinfile", "blockinfile")
-PYPI = ("pypi.org", "files.pythonhosted.org")
-DOCKER_HUB = ("registry-1.docker.io", "auth.docker.io", "production.cloudflare.docker.com")
+DOCKER_HUB = "registry-1.docker.io"
+# Keys of `PACKAGE_SOURCES`, by the module or the command that uses them by default.
 REGISTRIES = {
-    "pip": PYPI,
-    "pipx": PYPI,
-    "npm": ("registry.npmjs.org",),
-    "yarn": ("registry.yarnpkg.com",),
-    "gem": ("rubygems.org", "index.rubygems.org"),
-    "bundler": ("rubygems.org", "index.rubygems.org"),
-    "composer": ("repo.packagist.org",),
-    "docker_image": DOCKER_HUB,
-    "docker_container": DOCKER_HUB,
+    "pip": "pypi.org",
+    "pipx": "pypi.org",
+    "npm": "registry.npmjs.org",
+    "pnpm": "registry.npmjs.org",
+    "yarn": "registry.yarnpkg.com",
+    "gem": "rubygems.org",
+    "bundler": "rubygems.org",
+    "composer": "repo.packagist.org",
+    "cargo": "index.crates.io",
+}
+REGISTRY_COMMANDS = {
+    re.compile(r"\b(pip3?|pipx|poetry) +install\b|\buv +sync\b"): "pypi.org",
+    re.compile(r"\bp?npm +(install|ci)\b"): "registry.npmjs.org",
+    re.compile(r"\byarn +(install|add)\b"): "registry.yarnpkg.com",
+    re.compile(r"\b(gem|bundle) +install\b"): "rubygems.org",
+    re.compile(r"\bcomposer(\.phar)? +(install|update|require)\b"): "repo.packagist.org",
+    re.compile(r"\bcargo +(install|build)\b"): "index.crates.io",
+    re.compile(r"\bgo +(install|get|mod +download)\b"): "proxy.golang.org",
+    re.compile(r"\bansible-galaxy +(\w+ +)?install\b"): "galaxy.ansible.com",
+}
+IMAGE_ARGUMENTS = {
+    "docker_container": "image",
+    "docker_swarm_service": "image",
+    "podman_container": "image",
+    "docker_image": "name",
+    "docker_image_pull": "name",
+    "podman_image": "name",
 }
 _URL = re.compile(
     r"\b(?:https?|hkps?)://(?:[^\s/@]*@)?([A-Za-z0-9][A-Za-z0-9.-]*)(:[1-9]\d{0,3})?(?![^\s/\"'?;|)])"
 )
 _DOWNLOADING_COMMAND = re.compile(r"\b(curl|wget|git|pip3?|apt-key|gpg)\b")
-_PIP_COMMAND = re.compile(r"\bpip3? +install\b")
 DEBIAN_MIRROR = re.compile(r"(deb|security|ftp(\.\w+)?)\.debian\.org")
 _APT_SOURCES = "/etc/apt/sources.list"
 _HOST = r"([A-Za-z0-9][A-Za-z0-9.-]*)"
@@ -44,9 +63,18 @@ _SSH_REPOSITORY = re.compile(rf"^{_HOST}:(?!//)", re.MULTILINE)
 
 
 def download_hosts(hosts: Sequence[Host], own_names: Collection[str]) -> dict[str, str]:
-    """Return the first task's place for each host to download from; `own_names` are those in the site."""
-    places = _places(hosts, own_names, _sources)
+    """Return the first task's place for each host to download from; `own_names` are those in the site.
+
+    A service at which a twin could change real things is no such host.
+    """
+    places = _places(hosts, own_names, _sources_to_propose)
     return {source: place for source, place in places.items() if "." in source}
+
+
+def own_sources(hosts: Sequence[Host], names: Collection[str]) -> dict[str, str]:
+    """Return the first task's place for each of some `names` from which tasks download or clone."""
+    places = _places(hosts, (), _repository_hosts) | _places(hosts, (), _sources)
+    return {source: place for source, place in places.items() if source.partition(":")[0] in names}
 
 
 def unreachable_repositories(hosts: Sequence[Host], own_names: Collection[str]) -> dict[str, str]:
@@ -90,12 +118,39 @@ def _download_text(host: Host, task: Task) -> str:
     return "" if module in COMMAND_MODULES and not _DOWNLOADING_COMMAND.search(text) else text
 
 
+def _sources_to_propose(host: Host, task: Task) -> Iterator[str]:
+    for source in _sources(host, task):
+        if not kind_of(source, task.module).changes_real_things:
+            yield from with_redirects(source)
+
+
+def _registries(host: Host, task: Task) -> Iterator[str]:
+    """Yield the sources that a task uses without a URL."""
+    module = task.short_module
+    if module in REGISTRIES:
+        yield REGISTRIES[module]
+    elif module in COMMAND_MODULES:
+        command = host.words_in(task)
+        yield from (source for pattern, source in REGISTRY_COMMANDS.items() if pattern.search(command))
+    elif module in IMAGE_ARGUMENTS:
+        image = host.variables.resolve(task.arguments.get(IMAGE_ARGUMENTS[module]))
+        if isinstance(image, str) and (registry := _registry_of(image)):
+            yield registry
+
+
+def _registry_of(image: str) -> str:
+    """Return the host that has an image; empty if a template hides it."""
+    first, slash, _rest = image.lower().partition("/")
+    if not image or UNKNOWN.lower() in (first if slash else first.partition(":")[0]):
+        return ""
+    names_host = bool(slash) and ("." in first or ":" in first or first == "localhost")
+    return first if names_host and first not in ("docker.io", "index.docker.io") else DOCKER_HUB
+
+
 def _sources(host: Host, task: Task) -> Iterator[str]:
     module = task.short_module
-    yield from REGISTRIES.get(module, ())
+    yield from _registries(host, task)
     text = _download_text(host, task)
-    if _PIP_COMMAND.search(text):
-        yield from PYPI
     if module == "apt_key" and "keyserver" in task.arguments and "://" not in text:
         yield from re.findall(r"^[a-z][a-z0-9.-]+$", host.words_in(task, "keyserver"), re.MULTILINE)
     for name, port in _URL.findall(text):

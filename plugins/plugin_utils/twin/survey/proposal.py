@@ -17,7 +17,7 @@ from . import obstacles
 from .addresses import aliases_of, login_target, names_of
 from .devices import device_warnings
 from .distribution import Distributions
-from .downloads import DEBIAN_MIRROR, download_hosts, unreachable_repositories
+from .downloads import DEBIAN_MIRROR, download_hosts, own_sources, unreachable_repositories
 from .hosts import Host, one_of_each_kind
 from .layout import Layout, lay_out
 from .obstacles import Installation, few
@@ -110,6 +110,7 @@ def propose(survey: Survey, hosts_per_group: int | None = None) -> Proposal:
         *_gaps(hosts, users),
         *_missing_addresses(layout, survey.around, left_out),
         *_download_warnings(downloads, unreachable_repositories(kinds, own_names)),
+        *_own_source_warning(kinds, hosts, left_out),
         *_memory_warning(len(hosts), survey.memory_bytes, hosts_per_group),
     ]
     if survey.plays and not any(host.plays for host in hosts):
@@ -212,10 +213,26 @@ def _missing_addresses(layout: Layout, around: Surroundings, left_out: Sequence[
         )
 
 
+def _own_source_warning(
+    kinds: Sequence[Host], hosts: Sequence[Host], left_out: Sequence[Host]
+) -> Iterator[str]:
+    """Yield a sentence if tasks download from a host of the inventory that the twin lacks."""
+    closed = {name.lower() for host in left_out for name in (host.name, login_target(host))}
+    closed -= {name.lower() for host in hosts for name in (host.name, login_target(host))}
+    if places := own_sources(kinds, closed):
+        yield (
+            f"Tasks call {few([f'{name} ({place})' for name, place in places.items()])} in your real site, "
+            "which a twin never reaches. Point the URL's variable elsewhere, with -e in twin.arguments."
+        )
+
+
 def _download_warnings(downloads: Mapping[str, str], repositories: Mapping[str, str]) -> Iterator[str]:
     mirrors = [host for host in downloads if DEBIAN_MIRROR.fullmatch(host)]
     if others := [host for host in downloads if host not in mirrors]:
-        yield f"Tasks download from {few(others)}. That fails until twin.downloads allows it."
+        yield (
+            f"Tasks download from {few(others)}. At a terminal, `testbed up` asks you about each; "
+            "otherwise, that fails until twin.downloads allows it."
+        )
     if mirrors:
         yield (
             f"Tasks download from Debian's mirror {few(mirrors)}. That fails until twin.downloads allows it, "

@@ -38,7 +38,8 @@ nodes: # the first interface has the default route
 """
 PROVIDER = "# provider: vm # a container has no kernel modules, swap or devices, and cannot run Docker\n"
 DOWNLOADS = (
-    "# Tasks download from these hosts, which are blocked until you remove the # before them.",
+    "# Tasks download from these hosts, which are blocked until you remove the # before them,",
+    "# or say yes when `testbed up` asks.",
     "# A playbook can also write to them: with real secrets, it can change real things there.",
     "# downloads:",
 )
