@@ -41,6 +41,8 @@ class Playing:
     """The twin's `cluster.yml`."""
     show: Callable[[str], None]
     caller_at: Callable[[str], Caller]
+    is_of_inventory: Callable[[str], bool]
+    """Whether a host's templates or variables give it this name or address. The rules have the plain ones."""
     variables_naming: Callable[[str], Sequence[str]]
     publish: Callable[[int, int], None]
     """Tells the user's Ansible how many clients are held, and how often the user has said yes."""
@@ -129,7 +131,11 @@ class DownloadGate:
     def _refusal(self, entry: str) -> Refusal:
         task = self._callers.get(entry, Caller("")).task
         name = entry.partition(":")[0].removesuffix(".")
-        is_own = name in self._rules.original_names or entry in self._in_site
+        is_own = (
+            name in self._rules.original_names
+            or entry in self._in_site
+            or self._playing.is_of_inventory(name)
+        )
         return Refusal(entry, kind_of(entry, task.action if task else ""), is_own)
 
     @contextlib.contextmanager

@@ -18,6 +18,7 @@ from ..cluster.repository_checksum import MAX_READ_BYTES, source_files
 from ..cluster.twin_hosts import TwinLab
 from ..users_ansible import late_answers, task_events
 from ..users_ansible.outcome import parse_tasks
+from .absent_hosts import AbsentHosts
 from .download_gate import Ask, Caller, DownloadGate, Playing, find_caller
 from .downloads import DEFAULT_SOURCES, AptSource, DownloadRules, apt_sources
 from .inventory import SiteInventory
@@ -39,10 +40,14 @@ def open_gate(
         for name, host in lab.site.hosts.items()
         for interface in host.interfaces.values()
     }
+    absent = AbsentHosts(lab, inventory)
 
     def caller_at(address: str) -> Caller:
         tasks = parse_tasks(seal.read_file(task_events.FILE), lab.folder)
         return find_caller(hosts_by_address.get(address), tasks)
+
+    def is_of_inventory(name: str) -> bool:
+        return name in absent.by_target
 
     def variables_of(host: str) -> list[str]:
         return variables_naming(host, inventory.variables.values(), _yaml_texts(lab))
@@ -54,7 +59,7 @@ def open_gate(
             if not counts.closed:  # a held client may outlive the playbook
                 counts.write(f"{held_count} {yes_count}\n")
 
-        playing = Playing(Path(lab.file), show, caller_at, variables_of, publish)
+        playing = Playing(Path(lab.file), show, caller_at, is_of_inventory, variables_of, publish)
         gate = DownloadGate(rules_of(lab, inventory), playing, ask)
         yield gate
         gate.close()

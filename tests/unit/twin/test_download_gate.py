@@ -84,7 +84,8 @@ def twin(tmp_path, monkeypatch):
 
     monkeypatch.setattr(socket, "getaddrinfo", look_up)
     twin.playing = Playing(
-        twin.file, twin.lines.append, lambda _address: Caller("web1", twin.task), lambda _host: ["app_repo"],
+        twin.file, twin.lines.append, lambda _address: Caller("web1", twin.task),
+        {"templated.test"}.__contains__, lambda _host: ["app_repo"],
         lambda *counts: twin.counts.append(counts),
     )  # fmt: skip
     twin.gate = DownloadGate(RULES, twin.playing, ask)
@@ -174,7 +175,7 @@ def test_a_yes_that_cannot_be_written_still_holds_and_says_so(twin):
     assert twin.lines[-1].startswith("warning") and twin.lines[-1].endswith("get.test")
 
 
-@pytest.mark.parametrize("host", ["gitlab.corp.test", "gitlab.corp.test.", *RECORDS])
+@pytest.mark.parametrize("host", ["gitlab.corp.test", "gitlab.corp.test.", "templated.test", *RECORDS])
 def test_a_host_of_the_real_site_is_never_offered_and_its_variable_is_shown(twin, host):
     assert not twin.reach(host)
     assert twin.questions == []
