@@ -29,6 +29,7 @@ from ..plugin_utils.twin.inputs import stored
 from ..plugin_utils.twin.kernel_limits import settings_without_effect
 from ..plugin_utils.twin.playbooks import Deployment, PlaybookResult
 from ..plugin_utils.twin.secret_stand_in import unused_values_warning
+from ..plugin_utils.twin.standing_in import standing_in_of
 from ..plugin_utils.twin.unit_logs import HostReport, ask_hosts, describe_logs
 from ..plugin_utils.users_ansible.installation import find_ansible
 
@@ -43,6 +44,8 @@ class ActionModule(TwinAction):
             return {"changed": True}
         deployment = self._deployment()
         earlier = unfinished.Unfinished.read(self.paths.home)
+        standing_in = standing_in_of(self.lab, self.paths, self.variables)
+        standing_in.set_up(deployment.inputs.inventory)
         with self._output() as show:
             if earlier:  # Ansible would hold back a warning of its own until this task has ended
                 show(f"warning   {unfinished.warning_before(earlier)}")
@@ -54,6 +57,7 @@ class ActionModule(TwinAction):
             unfinished.remember(self.paths.home, undone if result.status else None)
             for line in settings_without_effect(self.paths, deployment.lab_addresses):
                 show(line)
+            standing_in.finish_deployment(result.tasks)
             for line in stood_in_lines(self.paths.home):
                 show(line)
             if result.status:

@@ -27,6 +27,7 @@ from ..plugin_utils.twin.load_proposal import load_lines
 from ..plugin_utils.twin.load_search import find_loads
 from ..plugin_utils.twin.open_line import OPEN_LOAD, OPEN_UNITS, has_line, replace_content, with_lines
 from ..plugin_utils.twin.running import Survey, survey_hosts, wake_units
+from ..plugin_utils.twin.standing_in import standing_in_of
 from ..plugin_utils.twin.tier_proposal import propose_managed, propose_tiers, with_managed
 
 WATCH_S = 3.0
@@ -73,14 +74,14 @@ class ActionModule(TwinAction):
         failed = {host: failed_units(survey) for host, survey in surveys.items()}
         for sentence in (*sentences_on(failed), *units_key.differences(listed_units, surveys)):
             Display().display(f"units     {sentence}")
+        ordered = standing_in_of(self.lab, self.paths, self.variables).ordered_names()
         for system in cluster.system_names():
-            has_changed |= self._propose_load(
-                system, {host: listed_units[host] for host in cluster.members(system)}, surveys
-            )
+            own_units = {host: listed_units[host] for host in cluster.members(system)}
+            has_changed |= self._propose_load(system, own_units, surveys, ordered)
         return {"changed": has_changed}
 
     def _propose_load(
-        self, system: str, units: Mapping[str, list[str]], surveys: Mapping[str, Survey]
+        self, system: str, units: Mapping[str, list[str]], surveys: Mapping[str, Survey], ordered: list[str]
     ) -> bool:
         """Write a load into a system's file if that still asks for one; returns whether it has changed."""
         file = all_systems()[system] / "system.yml"
@@ -91,7 +92,7 @@ class ActionModule(TwinAction):
         with connected(self, self.variables, [*cluster.nodes, *cluster.observers]) as hosts:
             full_names = {host: list(map(full_unit_name, names)) for host, names in units.items()}
             wake_units([hosts.by_name[host] for host in units], surveys, full_names)
-            loads = find_loads(short_name(system), cluster, hosts, full_names)
+            loads = find_loads(short_name(system), cluster, hosts, full_names, ordered)
         name = os.path.relpath(file)
         if not loads:
             Display().display(

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any, NamedTuple, Optional
 from urllib.parse import urlsplit
 
-from ..checks.http_request import any_certificate
+from ..checks.http_request import any_certificate, valid_certificate
 
 WAIT_S = 0.7
 PAGE_S = 3.0
@@ -88,8 +88,11 @@ def _probe(address: str, port: int, names: Sequence[str]) -> dict[str, Any]:
 
 def _details(protocol: str, address: str, port: int, uses_tls: bool, names: Sequence[str]) -> dict[str, Any]:
     if protocol == "http":
-        pages = (_page(address, port, uses_tls, name) for name in ("", *names))
-        return {"pages": [page for page in pages if page]}
+        pages = [page for name in ("", *names) if (page := _page(address, port, uses_tls, name))]
+        for page in pages:
+            if uses_tls and page["name"] and _has_valid_certificate(address, port, page["name"]):
+                page["has_valid_certificate"] = True
+        return {"pages": pages}
     if protocol != "redis":
         return {}
     masters = _reply(address, port, uses_tls, b"SENTINEL masters\r\n") or b""
@@ -101,6 +104,15 @@ def connect(address: str, port: int, uses_tls: bool, timeout_s: float, name: str
     """Return a connection to a server, whose certificate is not verified; raises OSError."""
     plain = socket.create_connection((address, port), timeout_s)
     return any_certificate().wrap_socket(plain, server_hostname=name or None) if uses_tls else plain
+
+
+def _has_valid_certificate(address: str, port: int, name: str) -> bool:
+    try:
+        with socket.create_connection((address, port), PAGE_S) as plain:
+            valid_certificate().wrap_socket(plain, server_hostname=name).close()
+    except (OSError, ValueError):
+        return False
+    return True
 
 
 def _reply(address: str, port: int, uses_tls: bool, message: bytes) -> Optional[bytes]:

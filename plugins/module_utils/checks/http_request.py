@@ -52,6 +52,8 @@ def error_words(error: BaseException, timeout_s: float) -> str:
         return f"no answer within {timeout_s:g} s"
     if isinstance(error, CLOSED):
         return "the connection was closed before the end of the answer"
+    if isinstance(error, ssl.SSLCertVerificationError):
+        return f"the certificate is not valid: {error.verify_message}"
     if isinstance(error, (ssl.SSLError, socket.gaierror)):
         return str(error)
     if isinstance(error, OSError):
@@ -115,6 +117,20 @@ def any_certificate() -> ssl.SSLContext:
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE
     return context
+
+
+@functools.cache
+def valid_certificate() -> ssl.SSLContext:
+    """Return a context that verifies a server's certificate and name, with this host's authorities."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.load_default_certs()
+    return context
+
+
+def _context_of(request: Request) -> Optional[ssl.SSLContext]:
+    if not request["tls"]:
+        return None
+    return valid_certificate() if request.get("verify_certificate") else any_certificate()
 
 
 def _server_name(request: Request) -> Optional[str]:
@@ -194,7 +210,7 @@ class HttpChannel:
 
     async def _open(self) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
         request = self._request
-        context = any_certificate() if request["tls"] else None
+        context = _context_of(request)
         self._streams = await asyncio.open_connection(
             request["host"], request["port"], ssl=context, server_hostname=_server_name(request)
         )

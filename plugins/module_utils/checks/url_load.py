@@ -20,7 +20,7 @@ from .channels import Channel, NewChannels, Pool, Sender
 from .command_load import RUN, CommandLoad, Operation
 from .executing import Ended
 from .http_answer import HttpAnswer
-from .http_request import HttpChannel, http_sender, request_error
+from .http_request import HttpChannel, http_sender, request_error, valid_certificate
 
 LOOKUP_THREADS = 32
 MAX_STORE_THREADS = 400
@@ -37,6 +37,11 @@ class UrlLoad(CommandLoad):
     """
 
     _error: Optional[BaseException] = None
+
+    def __init__(self, load: Mapping[str, Any], *others: Any, **options: Any):
+        super().__init__(load, *others, **options)
+        if load.get("request", {}).get("verify_certificate"):
+            valid_certificate()  # reading all authorities would delay the first requests
 
     @property
     def _threads(self) -> int:

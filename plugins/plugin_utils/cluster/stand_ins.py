@@ -29,10 +29,12 @@ class StandIns(HandWritten):
     """The outside services that the twin plays itself, inside its seal."""
 
     certificates: bool = False
-    """Whether the twin answers for Let's Encrypt and the other usual ACME directories."""
+    """Whether the twin [answers for Let's Encrypt](stand-ins.md#certificates) and the other usual ACME
+    directories.
+    """
     notifications: Annotated[list[NotifiedHost], Field(max_length=MAX_NOTIFIED_HOSTS)] = Field(default=[])
-    """Hosts that answer every request with success, such as a chat's webhook or a monitor's ping.
-    `*.example.com` names all hosts of a domain.
+    """Hosts that [answer every request with success](stand-ins.md#notifications), such as a chat's webhook or
+    a monitor's ping. `*.example.com` names all hosts of a domain.
     """
     secrets: bool | dict[str, str] = False
     """Whether a lookup in a store of secrets gets a made-up value. A mapping also gives the values of some
@@ -66,3 +68,8 @@ class StandIns(HandWritten):
         if isinstance(self.secrets, dict):
             return self.secrets
         return {} if self.secrets else None
+
+    @property
+    def has_server(self) -> bool:
+        """Whether the twin answers for any host."""
+        return self.certificates or bool(self.notifications)

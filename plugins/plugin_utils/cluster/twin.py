@@ -126,8 +126,8 @@ class Twin(Repository):
     pass, so git over ssh does not. A playbook can also write to them.
     """
     trusted_authorities: list[FilePath] = Field(default=[])
-    """Files with the certificates, in PEM format, of further authorities that the hosts and your Ansible
-    trust, such as that of your company's proxy.
+    """Files with the certificates, in PEM format, of [further authorities](stand-ins.md#trusted-authorities)
+    that the hosts and your Ansible trust, such as that of your company's proxy.
     """
     stand_ins: StandIns = StandIns()
     """The outside services that the twin plays itself."""

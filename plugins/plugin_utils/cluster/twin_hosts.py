@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -16,6 +16,7 @@ from .repository_checksum import OWN_FOLDERS, repository_checksum
 from .site import Site
 
 OBSERVER_PACKAGES = ("curl", "dnsmasq-base")
+FOR_STAND_INS = "python3-cryptography"
 ALL_DRIVERS = (*DRIVER_PACKAGES.values(), FOR_MYSQL_8)
 """A twin's load is chosen, and often changed, when its observer already exists."""
 SERVER_PACKAGES = (
@@ -58,6 +59,10 @@ def twin_lab(cluster: Cluster, site: Site, file: Path, roles: Iterable[Path], or
     return TwinLab(cluster, site, os.path.relpath(file), folder, checksum, original_id)
 
 
+def _observer_packages(site: Site) -> Sequence[str]:
+    return (*OBSERVER_PACKAGES, FOR_STAND_INS) if site.twin.stand_ins.has_server else OBSERVER_PACKAGES
+
+
 def add_twin_vars(hosts: list[dict[str, Any]], site: Site) -> None:
     """Give each host its address in the site; `ansible_host` stays the one in the lab's network."""
     for host in hosts:
@@ -71,7 +76,7 @@ def add_twin_vars(hosts: list[dict[str, Any]], site: Site) -> None:
         variables["testbed_exporter_address"] = (
             variables["testbed_lab_address"] if is_observer else "127.0.0.1"
         )
-        packages = OBSERVER_PACKAGES if is_observer else SERVER_PACKAGES
+        packages = _observer_packages(site) if is_observer else SERVER_PACKAGES
         needed = {*variables["testbed_packages"], *packages} - set(variables["testbed_optional_packages"])
         optional = {*variables["testbed_optional_packages"], *(ALL_DRIVERS if is_observer else ())}
         variables["testbed_packages"] = sorted({*needed, *optional, *packages})

@@ -55,6 +55,7 @@ class PlannedRequest(Strict):
     status: list[int]
     contains: str = ""
     with_id: bool = False
+    verify_certificate: bool = False
     hidden_variable: str = ""
     """The name under which the sending host has the parts that are `(hidden)` here."""
 

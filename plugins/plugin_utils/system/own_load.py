@@ -36,6 +36,7 @@ KINDS_OF_KEYS = {
     **dict.fromkeys(("users", "endless"), (A_COMMAND,)),
     **dict.fromkeys(("rate", "timeout", "connections"), (AN_HTTP_URL, A_STORE)),
     **dict.fromkeys(("method", "headers", "body", "status", "contains", "with_id"), (AN_HTTP_URL,)),
+    "verify_certificate": (AN_HTTP_URL,),
     "password": (A_COMMAND, A_STORE),
     **dict.fromkeys(("queue_arguments", "sentinel_password"), (A_STORE,)),
 }
@@ -129,6 +130,8 @@ class OwnLoad(Command):
     """Only for HTTP: a text that the body of each answer must have."""
     with_id: bool = False
     """Only for HTTP: replaces `$TESTBED_ID` in the URL's path and query, the headers and the body."""
+    verify_certificate: bool = False
+    """Only for HTTPS: whether a request fails unless the server's certificate is valid for its name."""
     queue_arguments: dict[str, JsonValue] = Field(default={"x-queue-type": "quorum"})
     """Only for AMQP: the arguments with which the load declares its queue."""
 
@@ -157,6 +160,8 @@ class OwnLoad(Command):
             raise Mistake("with_id", given="true", allowed=f"with {ID_PLACEHOLDER} in url, headers or body")
         if self.contains and self.method == "HEAD":
             raise Mistake("contains", given="with HEAD, which gets no body", allowed="with another method")
+        if self.verify_certificate and str(self.url).lower().startswith("http://"):
+            raise Mistake("verify_certificate", given="with a url of http", allowed="with one of https")
         return self
 
     def _check_keys_of_store(self, store: StoreUrl) -> None:
@@ -211,7 +216,8 @@ class OwnLoad(Command):
         if self.url is None or self.variables or self.store_kinds:
             return None
         request = planned_request(self.url, self.method, self.headers, self.body, self.status)
-        return request | self.model_dump(include={"contains", "with_id"}, exclude_defaults=True)
+        optional_keys = {"contains", "with_id", "verify_certificate"}
+        return request | self.model_dump(include=optional_keys, exclude_defaults=True)
 
     @property
     def passwords(self) -> dict[str, Secret]:

@@ -20,8 +20,10 @@ from ..inputs.validation import InputError, Source
 from ..users_ansible.installation import UsersAnsible
 from ..users_ansible.vault import Ask, VaultPassword, Warn, split_vault_arguments, unlock, warn_at_terminal
 from .absent_hosts import AbsentHosts
+from .authorities import listed_authorities
 from .inventory import SiteInventory, read_inventory
 from .logins import host_overrides, passwords_read_by
+from .stand_in_setup import stand_in_contradictions
 
 FILE = "inputs.json"
 
@@ -42,16 +44,21 @@ def read_inputs(lab: TwinLab, ansible: UsersAnsible, ask: Ask, warn: Warn = warn
     twin = lab.site.twin
     if missing := missing_playbooks(lab):
         raise InputError(missing)
+    if problems := list(stand_in_contradictions(lab.site)):
+        raise Source(lab.file).refused(problems)
+    listed_authorities(lab)  # raises their mistakes before any host changes
     sources, _others = split_vault_arguments(twin.arguments, ansible.settings)
     passwords = unlock(sources, ansible, ask, warn)
     inventory = read_inventory(ansible, twin.inventories, passwords, twin.playbooks[0])
     if problems := list(_contradictions(lab, inventory)):
         raise Source(lab.file).refused(problems)
-    read_passwords = passwords_read_by(_texts(lab, inventory), twin.stand_ins.given_secrets is not None)
+    read_passwords = passwords_read_by(
+        repository_texts(lab, inventory), twin.stand_ins.given_secrets is not None
+    )
     return Inputs(inventory, passwords, lab.checksum, read_passwords)
 
 
-def _texts(lab: TwinLab, inventory: SiteInventory) -> Iterator[str]:
+def repository_texts(lab: TwinLab, inventory: SiteInventory) -> Iterator[str]:
     """Yield the texts that may read a variable. The inventory's values include those in encrypted files."""
     yield from lab.site.twin.arguments
     yield json.dumps(inventory.variables)

@@ -41,6 +41,7 @@ class Page(BaseModel):
     name: HostName
     path: Annotated[str, Field(pattern=r"^/[A-Za-z0-9_./?=&%~+-]{0,300}$")]
     checksum: int
+    has_valid_certificate: bool = False
 
 
 class Probe(BaseModel):
@@ -62,6 +63,8 @@ class Candidate:
     name: str = ""
     path: str = ""
     contains: str = ""
+    verifies: bool = False
+    """Whether it verifies the certificate of its `name`."""
 
     @property
     def is_http(self) -> bool:
@@ -96,6 +99,7 @@ class Rank(NamedTuple):
     has_name: bool
     has_usual_port: bool
     has_tls: bool
+    verifies: bool
     minus_port: int
 
 
@@ -143,8 +147,13 @@ def _forwarded_entrances(forwarders: Sequence[Entrance], own: Sequence[Entrance]
     return [guess for guess in guesses if (guess.addresses, guess.port) not in listening][:MAX_ENTRANCES]
 
 
-def candidates(probes: Mapping[Entrance, Probe], holder_addresses: Sequence[str]) -> Iterator[Candidate]:
-    """Yield the loads that the probes suggest, without a way around a floating address that works."""
+def candidates(
+    probes: Mapping[Entrance, Probe], holder_addresses: Sequence[str], may_verify: bool = False
+) -> Iterator[Candidate]:
+    """Yield the loads that the probes suggest, without a way around a floating address that works.
+
+    If it `may_verify`, a name with a valid certificate stands for all names that have the same page.
+    """
     floating_ports = {entrance.port for entrance in probes if entrance.is_floating}
     for entrance, probe in probes.items():
         is_behind_floating = not entrance.is_floating and set(entrance.addresses) & set(holder_addresses)
@@ -153,10 +162,11 @@ def candidates(probes: Mapping[Entrance, Probe], holder_addresses: Sequence[str]
         if probe.protocol != "http":
             yield Candidate(entrance, probe)
             continue
-        first_with_content = {page.checksum: page for page in reversed(probe.pages)}
+        verified = [page for page in probe.pages if may_verify and page.has_valid_certificate]
+        first_with_content = {page.checksum: page for page in reversed([*verified, *probe.pages])}
         for page in probe.pages:
             if first_with_content[page.checksum] is page:
-                yield Candidate(entrance, probe, page.name, page.path)
+                yield Candidate(entrance, probe, page.name, page.path, verifies=page in verified)
 
 
 def rank_of(candidate: Candidate, loaded: SiteMap | None, tier_of: Mapping[str, str]) -> Rank:
@@ -176,6 +186,7 @@ def rank_of(candidate: Candidate, loaded: SiteMap | None, tier_of: Mapping[str, 
         has_name=bool(candidate.name),
         has_usual_port=entrance.port in USUAL_PORTS.values(),
         has_tls=probe.tls,
+        verifies=candidate.verifies,
         minus_port=-entrance.port,
     )
 
@@ -192,16 +203,17 @@ def load_lines(ranked: Sequence[Candidate]) -> list[str]:
     return lines + [f"#   or: {_written(other)}" for other in others[:MAX_ALTERNATIVES]]
 
 
-def http_load(url: str, name: str = "", contains: str = "") -> str:
+def http_load(url: str, name: str = "", contains: str = "", verifies: bool = False) -> str:
     """Return an HTTP load as the testbed writes it, on one line."""
     header = f", headers: {{Host: {json.dumps(name)}}}" if name else ""
     text = f", contains: {json.dumps(contains, ensure_ascii=False)}" if contains else ""
-    return f"{{url: {json.dumps(url, ensure_ascii=False)}{header}{text}, connections: both}}"
+    verifying = ", verify_certificate: true" if verifies else ""
+    return f"{{url: {json.dumps(url, ensure_ascii=False)}{header}{verifying}{text}, connections: both}}"
 
 
 def _written(candidate: Candidate) -> str:
     if candidate.is_http:
-        return http_load(candidate.url(), candidate.name, candidate.contains)
+        return http_load(candidate.url(), candidate.name, candidate.contains, candidate.verifies)
     user = "" if candidate.probe.protocol == "redis" else "USER"
     url = candidate.url(f"{user}:{{{{ PASSWORD_VARIABLE }}}}@" if candidate.probe.needs_login else "")
     if candidate.probe.protocol == "amqp":

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
@@ -34,13 +35,21 @@ from .running import ask_all, short_unit
 
 MAX_WATCHED = 16
 MAX_NAMES = 10
+MAX_ORDERED_NAMES = 8
 _NAMES = TypeAdapter(list[HostName])
 
 
 def find_loads(
-    system: str, cluster: ClusterView, hosts: Hosts, units: Mapping[str, list[str]]
+    system: str,
+    cluster: ClusterView,
+    hosts: Hosts,
+    units: Mapping[str, list[str]],
+    ordered: Sequence[str] = (),
 ) -> list[Candidate]:
-    """Return the loads that a site takes, the best first; `units` has those of each host."""
+    """Return the loads that a site takes, the best first; `units` has those of each host.
+
+    If the site has `ordered` certificates for some names, a load verifies them.
+    """
     observer = next(iter(cluster.observers))
     fixed = {address: name for name, address in (*cluster.observers.items(), *cluster.nodes.items())}
     addresses = Addresses(fixed, list(cluster.floating_addresses), [observer])
@@ -48,9 +57,12 @@ def find_loads(
     idle = cartographer.flows()
     tier_of = {host: " ".join(sorted(own)) for host, own in units.items() if own}
     tiers = {tier: [host for host in tier_of if tier_of[host] == tier] for tier in tier_of.values()}
-    probes = _probe(hosts, observer, entrances(idle, tiers, cluster.nodes), _served_names(hosts, idle))
+    whole_names = [name for name in ordered if re.fullmatch(r"[a-z0-9.-]+", name)]
+    names = list(dict.fromkeys([*whole_names[:MAX_ORDERED_NAMES], *_served_names(hosts, idle)]))
+    probes = _probe(hosts, observer, entrances(idle, tiers, cluster.nodes), names)
     holders = [cluster.nodes[host] for own in idle.holders.values() for host in own]
-    found = sorted(candidates(probes, holders), key=lambda one: rank_of(one, None, tier_of), reverse=True)
+    found = list(candidates(probes, holders, may_verify=bool(ordered)))
+    found.sort(key=lambda one: rank_of(one, None, tier_of), reverse=True)
     if len(found) > 1:
         watched = [
             (one, cartographer.loaded(idle, _as_try(one, system, observer))) for one in found[:MAX_WATCHED]

@@ -96,10 +96,12 @@ ACME_HOSTS = (
     "acme.ssl.com", "acme-api.actalis.com", "acme.digicert.com", "acme.sectigo.com",
 )  # fmt: skip
 """The hosts of the usual ACME directories."""
+ACME_PATTERNS = (*ACME_HOSTS, "*.api.letsencrypt.org", "api.zerossl.com", "acme.*.sectigo.com")
+"""All hosts for which `twin.stand_ins.certificates` answers."""
 
 # The first match counts, so a cloud's services for chat, secrets and DNS come before the cloud.
 _HOST_PATTERNS = {
-    HostKind.ACME: (*ACME_HOSTS, "*.api.letsencrypt.org", "api.zerossl.com", "acme.*.sectigo.com"),
+    HostKind.ACME: ACME_PATTERNS,
     HostKind.NOTIFICATIONS: (
         "hooks.slack.com", "slack.com", "api.slack.com", "discord.com", "discordapp.com", "api.telegram.org",
         "*.webhook.office.com", "outlook.office.com", "chat.googleapis.com", "webexapis.com",

@@ -49,6 +49,7 @@ from .secret_stand_in import (
     record_keys,
 )
 from .serving import serving
+from .standing_in import StandingIn, standing_in_of
 from .way_out import open_gate, open_proxy
 
 INVENTORY_COPY = "inventory/hosts.testbed-copy"
@@ -94,6 +95,7 @@ class PlaybookResult:
     origins: Sequence[Origin] = ()
     failed_lookups: Sequence[str] = ()
     """The lookups in a store of secrets that may have caused the failure."""
+    tasks: Sequence[TaskResult] = ()
 
 
 @dataclass(frozen=True)
@@ -105,6 +107,8 @@ class Deployment:
     lab_addresses: Mapping[str, str]
     ansible: UsersAnsible
     inputs: Inputs
+    standing_in: StandingIn | None = None
+    """With it, the lab notes which stand-ins a launched playbook has used."""
 
     @cached_property
     def absent(self) -> AbsentHosts:
@@ -141,7 +145,7 @@ class Deployment:
             for task in failures
         ]
         return PlaybookResult(
-            status, failed, blocked, bool(tasks), handlers, origins, lookups_behind(failures, lookups)
+            status, failed, blocked, bool(tasks), handlers, origins, lookups_behind(failures, lookups), tasks
         )
 
     def launch(
@@ -155,6 +159,9 @@ class Deployment:
             status = seal.run(command, self.lab.folder, self._environment(seal), show, must_stop)
             tasks = self._tasks(seal)
             lookups = read_failed_lookups(seal)
+        if self.standing_in:
+            with contextlib.suppress(LabError):  # the list names the notified hosts in any case
+                self.standing_in.note_playbook(tasks)
         for task in tasks:
             if task.status in ("failed", "unreachable"):
                 task.obstacle = " ".join(
@@ -328,4 +335,5 @@ def running_twin(lab: TwinLab, task_vars: Mapping[str, Any]) -> Deployment:
     hostvars = task_vars["hostvars"]
     addresses = {node.name: str(hostvars[node.name]["testbed_lab_address"]) for node in lab.cluster.nodes}
     ansible = find_ansible(lab.folder, lab.site.twin.ansible_playbook)
-    return Deployment(lab, LabPaths(state_dir, str(task_vars["testbed_id"])), addresses, ansible, inputs)
+    paths = LabPaths(state_dir, str(task_vars["testbed_id"]))
+    return Deployment(lab, paths, addresses, ansible, inputs, standing_in_of(lab, paths, task_vars))

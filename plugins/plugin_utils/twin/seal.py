@@ -28,6 +28,7 @@ from ...module_utils.lab.site_network import SiteNetwork
 from ..cluster.site import Site
 from ..users_ansible.output import follow_output, never
 from . import entering
+from .authorities import BUNDLE_VARIABLES, SYSTEM_BUNDLE, Authorities, bundle_with
 
 CLONE_NEWNET = 0x40000000
 MAX_FILE_CHARACTERS = 2**27
@@ -49,6 +50,7 @@ class Seal:
     lab: LabPaths
     shared: Path
     _replaced: dict[str, str] = field(default_factory=dict)
+    _variables: dict[str, str] = field(default_factory=dict)
 
     def add_file(self, name: str, text: str) -> Path:
         """Write a private file into the shared folder, and return its path inside the seal."""
@@ -64,6 +66,15 @@ class Seal:
         self.add_file(name, text)
         (self.shared / name).chmod(mode)
         self._replaced[str(path)] = name
+
+    def trust(self, certificates: Sequence[str]) -> None:
+        """Let the commands in the seal trust further authorities. This machine's own list stays as it is."""
+        bundle = bundle_with(certificates)
+        inside = self.add_file("authorities.pem", bundle)
+        (self.shared / inside.name).chmod(0o644)
+        self._variables |= dict.fromkeys(BUNDLE_VARIABLES, str(inside))
+        if SYSTEM_BUNDLE.exists():  # for a task that loses its variables, as with `become`
+            self.replace_file(SYSTEM_BUNDLE, bundle)
 
     def read_file(self, name: str) -> str:
         """Return the start of a file that the command has written into the shared folder, if it has."""
@@ -93,7 +104,9 @@ class Seal:
             "command": list(command),
             "folder": str(folder),
             "environment": {
-                name: value for name, value in environment.items() if name.upper() not in OUTSIDE_VARIABLES
+                name: value
+                for name, value in {**environment, **self._variables}.items()
+                if name.upper() not in OUTSIDE_VARIABLES
             },
             "layers": str(self.lab.home / "seal"),
             "hidden": [str(self.lab.state_dir.resolve())],
@@ -159,4 +172,6 @@ def open_seal(lab: LabPaths, site: Site) -> Iterator[Seal]:
             host_lines = ["127.0.0.1 localhost", f"127.0.1.1 {socket.gethostname()}", *site.host_lines()]
             seal.replace_file("/etc/hosts", "".join(f"{line}\n" for line in host_lines))
             seal.replace_file("/etc/resolv.conf", f"nameserver {site.nameserver}\n")
+            if certificates := Authorities(lab).trusted():
+                seal.trust(certificates)
             yield seal

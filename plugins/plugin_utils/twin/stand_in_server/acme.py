@@ -1,0 +1,317 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The ACME protocol (RFC 8555), with the times for renewals (RFC 9773)."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import json
+import secrets
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import UTC, datetime, timedelta
+from ipaddress import ip_address
+from typing import Any
+
+from cryptography import x509
+from cryptography.exceptions import UnsupportedAlgorithm
+
+from .authority import LIFETIME, Issuer, end_of
+from .messages import Answer, Request, is_host_name, json_answer
+
+DIRECTORY = {
+    "keyChange": "key-change",
+    "newAccount": "new-acct",
+    "newNonce": "new-nonce",
+    "newOrder": "new-order",
+    "renewalInfo": "renewal-info",
+    "revokeCert": "revoke-cert",
+}
+CHALLENGE_TYPES = ("http-01", "dns-01", "tls-alpn-01")
+ANSIBLE_AGENT = "ansible-httpget"
+MAX_NAMES_IN_ORDER = 100
+MAX_REMEMBERED = 2000
+ORDER_LIFETIME = timedelta(days=7)
+RENEWAL_WINDOW = timedelta(days=2)
+# The members of a public key that its thumbprint covers (RFC 7638).
+KEY_MEMBERS = ("crv", "e", "kty", "n", "x", "y")
+
+
+class Problem(Exception):
+    """An error of ACME, with its status and the last part of its type."""
+
+    def __init__(self, status: int, kind: str, detail: str):
+        super().__init__(detail)
+        self.answer = json_answer(
+            status, {"type": f"urn:ietf:params:acme:error:{kind}", "detail": detail, "status": status}
+        )
+
+
+@dataclass
+class Order:
+    """An order of some names. A client must answer a challenge for each of the `pending` ones."""
+
+    names: list[str]
+    pending: set[str]
+    answered_by: dict[str, str] = field(default_factory=dict)
+    """The type of the challenge that the client has chosen for a name."""
+    chain: str = ""
+
+    @property
+    def status(self) -> str:
+        """Its status in ACME's words."""
+        if self.chain:
+            return "valid"
+        return "pending" if self.pending else "ready"
+
+
+@dataclass(frozen=True)
+class _Call:
+    """A request with its signed parts decoded. `arguments` are the parts of its path after the resource."""
+
+    request: Request
+    arguments: Sequence[str]
+    header: Mapping[str, Any]
+    payload: Mapping[str, Any]
+
+    def url(self, *parts: object) -> str:
+        return "/".join([f"https://{self.request.host}/acme", *map(str, parts)])
+
+
+class Acme:
+    """An ACME server that grants every order, and checks no signature, nonce or challenge.
+
+    An order is authorised at once, so that no client calls its DNS provider. Ansible's modules then return no
+    challenge, which breaks a task that takes one for granted. So they can get a challenge, and any answer to
+    it is accepted.
+
+    Accounts and orders live in memory. An account that the server does not know is valid, so a client can go
+    on after a restart, or with an account of the real authority. The caller serves one request at a time.
+    """
+
+    def __init__(
+        self, issuer: Issuer, on_order: Callable[[Sequence[str], str], None], challenges_ansible: bool = False
+    ):
+        self._issuer = issuer
+        self._on_order = on_order
+        self._challenges_ansible = challenges_ansible
+        self._contacts: dict[str, Any] = {}
+        self._orders: dict[str, Order] = {}
+        self._resources: dict[str, Callable[[_Call], Answer]] = {
+            "new-nonce": self._new_nonce,
+            "new-acct": self._new_account,
+            "acct": self._account,
+            "new-order": self._new_order,
+            "order": self._order,
+            "authz": self._authorization,
+            "chall": self._challenge,
+            "finalize": self._finalize,
+            "cert": self._certificate,
+            "renewal-info": self._renewal_info,
+            "key-change": self._agree,
+            "revoke-cert": self._agree,
+        }
+
+    def answer(self, request: Request) -> Answer:
+        """Return the answer to any request."""
+        try:
+            answer = self._route(request)
+        except Problem as problem:
+            answer = problem.answer
+        except (AttributeError, LookupError, RecursionError, TypeError, ValueError):
+            answer = Problem(400, "malformed", "the twin's stand-in cannot read this request").answer
+        headers = {"Replay-Nonce": _encode(secrets.token_bytes(16)), "Cache-Control": "no-store"}
+        return replace(answer, headers={**answer.headers, **headers})
+
+    def _route(self, request: Request) -> Answer:
+        resource, *arguments = request.path.partition("?")[0].removeprefix("/acme/").strip("/").split("/")
+        if resource.startswith("eab-credentials"):  # ZeroSSL's clients first fetch a key for their account
+            key = _encode(secrets.token_bytes(32))
+            return json_answer(200, {"success": True, "eab_kid": "twin", "eab_hmac_key": key})
+        signed = json.loads(request.body or "{}")
+        call = _Call(request, arguments, _signed_part(signed, "protected"), _signed_part(signed, "payload"))
+        # Each authority has its directory at a path of its own.
+        return self._resources.get(resource, self._directory)(call)
+
+    def _directory(self, call: _Call) -> Answer:
+        urls = {name: call.url(resource) for name, resource in DIRECTORY.items()}
+        return json_answer(200, {**urls, "meta": {"termsOfService": call.url("terms")}})
+
+    def _new_nonce(self, call: _Call) -> Answer:
+        return Answer(200 if call.request.method == "HEAD" else 204)
+
+    def _agree(self, _call: _Call) -> Answer:
+        return json_answer(200, {})
+
+    def _new_account(self, call: _Call) -> Answer:
+        """Name the account after its key's thumbprint, so that the key always has the same account."""
+        key = {name: value for name, value in call.header["jwk"].items() if name in KEY_MEMBERS}
+        number = hashlib.sha256(json.dumps(key, sort_keys=True, separators=(",", ":")).encode()).hexdigest()
+        exists = number in self._contacts or call.payload.get("onlyReturnExisting")
+        if not exists:
+            _remember(self._contacts, number, call.payload.get("contact") or [])
+        account = {**self._describe_account(number), "key": key}
+        return json_answer(200 if exists else 201, account, Location=call.url("acct", number))
+
+    def _account(self, call: _Call) -> Answer:
+        number = call.arguments[0]
+        if call.payload.get("contact") is not None:
+            _remember(self._contacts, number, call.payload["contact"])
+        account = self._describe_account(number)
+        if call.payload.get("status") == "deactivated":
+            account["status"] = "deactivated"
+        return json_answer(200, account)
+
+    def _describe_account(self, number: str) -> dict[str, Any]:
+        return {"status": "valid", "contact": self._contacts.get(number, [])}
+
+    def _new_order(self, call: _Call) -> Answer:
+        names = list(dict.fromkeys(map(_ordered_name, call.payload["identifiers"])))
+        if not 1 <= len(names) <= MAX_NAMES_IN_ORDER:
+            raise Problem(400, "malformed", f"an order has from 1 to {MAX_NAMES_IN_ORDER} names")
+        number = secrets.token_hex(16)
+        order = Order(names, pending=set(names) if self._needs_challenge(call.request, names) else set())
+        _remember(self._orders, number, order)
+        self._on_order(names, call.request.caller)
+        return self._describe_order(call, number, 201)
+
+    def _needs_challenge(self, request: Request, names: Sequence[str]) -> bool:
+        needs_dns = any(name.startswith("*.") for name in names)
+        return self._challenges_ansible and request.agent == ANSIBLE_AGENT and not needs_dns
+
+    def _find_order(self, call: _Call) -> Order:
+        if call.arguments[0] not in self._orders:
+            raise Problem(404, "malformed", "no such order")
+        return self._orders[call.arguments[0]]
+
+    def _order(self, call: _Call) -> Answer:
+        self._find_order(call)
+        return self._describe_order(call, call.arguments[0], 200)
+
+    def _describe_order(self, call: _Call, number: str, status: int) -> Answer:
+        order = self._orders[number]
+        content = {
+            "status": order.status,
+            "expires": _stamp(datetime.now(UTC) + ORDER_LIFETIME),
+            "identifiers": list(map(_identifier, order.names)),
+            "authorizations": [call.url("authz", number, place) for place in range(len(order.names))],
+            "finalize": call.url("finalize", number),
+        }
+        if order.chain:
+            content["certificate"] = call.url("cert", number)
+        return json_answer(status, content, Location=call.url("order", number))
+
+    def _authorization(self, call: _Call) -> Answer:
+        order = self._find_order(call)
+        name = order.names[int(call.arguments[1])]
+        kinds = [order.answered_by[name]] if name in order.answered_by else CHALLENGE_TYPES
+        content: dict[str, Any] = {
+            "identifier": _identifier(name.removeprefix("*.")),
+            "status": "pending" if name in order.pending else "valid",
+            "expires": _stamp(datetime.now(UTC) + ORDER_LIFETIME),
+            "challenges": [self._describe_challenge(call, name, kind) for kind in kinds],
+        }
+        if name.startswith("*."):
+            content["wildcard"] = True
+        if call.payload.get("status") == "deactivated":
+            content["status"] = "deactivated"
+        return json_answer(200, content)
+
+    def _challenge(self, call: _Call) -> Answer:
+        order = self._find_order(call)
+        number, place, kind = call.arguments
+        name = order.names[int(place)]
+        if kind not in CHALLENGE_TYPES:
+            raise Problem(404, "malformed", "no such challenge")
+        if name in order.pending:
+            order.pending.remove(name)
+            order.answered_by[name] = kind
+        link = f'<{call.url("authz", number, int(place))}>;rel="up"'
+        return json_answer(200, self._describe_challenge(call, name, kind), Link=link)
+
+    def _describe_challenge(self, call: _Call, name: str, kind: str) -> dict[str, str]:
+        number = call.arguments[0]
+        order = self._orders[number]
+        challenge = {
+            "type": kind,
+            "url": call.url("chall", number, order.names.index(name), kind),
+            "status": "pending" if name in order.pending else "valid",
+            "token": _encode(hashlib.sha256(f"{number}/{name}".encode()).digest()),
+        }
+        if name not in order.pending:
+            challenge["validated"] = _stamp(datetime.now(UTC))
+        return challenge
+
+    def _finalize(self, call: _Call) -> Answer:
+        order = self._find_order(call)
+        if order.pending:
+            raise Problem(403, "orderNotReady", "a challenge has not been answered")
+        try:
+            request = x509.load_der_x509_csr(_decode(call.payload["csr"]))
+            if _requested_names(request) != set(order.names):
+                raise Problem(400, "badCSR", "the request and the order have different names")
+            order.chain = self._issuer.issue(order.names, request)
+        except (ValueError, UnsupportedAlgorithm, x509.InvalidVersion, x509.DuplicateExtension):
+            raise Problem(400, "badCSR", "the request cannot be read") from None
+        return self._describe_order(call, call.arguments[0], 200)
+
+    def _certificate(self, call: _Call) -> Answer:
+        chain = self._find_order(call).chain
+        if not chain:
+            raise Problem(404, "malformed", "the order has no certificate")
+        return Answer(200, chain.encode(), "application/pem-certificate-chain")
+
+    def _renewal_info(self, call: _Call) -> Answer:
+        """Suggest the last third of a certificate's life, as Let's Encrypt does."""
+        serial_number = int.from_bytes(_decode(call.arguments[0].rpartition(".")[2]))
+        end = end_of(serial_number)
+        if end is None:
+            raise Problem(404, "malformed", "another authority has issued this certificate")
+        start = end - LIFETIME / 3
+        window = {"start": _stamp(start), "end": _stamp(start + RENEWAL_WINDOW)}
+        return json_answer(200, {"suggestedWindow": window}, **{"Retry-After": "21600"})
+
+
+def _ordered_name(identifier: Mapping[str, str]) -> str:
+    value = identifier["value"].lower()
+    if identifier["type"] == "ip":
+        return str(ip_address(value))
+    if identifier["type"] != "dns" or not is_host_name(value.removeprefix("*.")):
+        raise Problem(400, "rejectedIdentifier", f"{value[:300]!r} is no name with a domain")
+    return value
+
+
+def _identifier(name: str) -> dict[str, str]:
+    return {"type": "dns" if is_host_name(name.removeprefix("*.")) else "ip", "value": name}
+
+
+def _requested_names(request: x509.CertificateSigningRequest) -> set[str]:
+    names = [part.value for part in request.subject.get_attributes_for_oid(x509.NameOID.COMMON_NAME)]
+    for extension in request.extensions:
+        if isinstance(extension.value, x509.SubjectAlternativeName):
+            names += [name.value for name in extension.value]
+    return {str(name).lower() for name in names}
+
+
+def _remember(table: dict[str, Any], key: str, value: object) -> None:
+    """Add to a table, and drop its oldest entry if it is full."""
+    table[key] = value
+    if len(table) > MAX_REMEMBERED:
+        del table[next(iter(table))]
+
+
+def _signed_part(signed: Mapping[str, str], name: str) -> dict[str, Any]:
+    return dict(json.loads(_decode(signed.get(name, "")) or "{}"))
+
+
+def _encode(data: bytes) -> str:
+    return base64.urlsafe_b64encode(data).decode().rstrip("=")
+
+
+def _decode(text: str) -> bytes:
+    return base64.urlsafe_b64decode(f"{text}==")
+
+
+def _stamp(time: datetime) -> str:
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ")

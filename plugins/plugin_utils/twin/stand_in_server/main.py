@@ -1,0 +1,136 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Start the server on the sockets that systemd holds for it, so that no early request is refused."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import socket
+import ssl
+import subprocess
+import threading
+from collections.abc import Callable
+from functools import partial
+
+from .authority import Issuer
+from .connections import TIMEOUT_S, serve_http, serve_https, server_context
+from .dns import answer_query
+from .messages import Answer, Request, json_answer
+from .names import Names, serves_certificate
+from .services import Services
+from .settings import (
+    CONTROL_PORT,
+    ISSUER_FILE,
+    NAME_SERVER_UNIT,
+    NAMES_PORT,
+    SETTINGS_FILE,
+    STATE_FOLDER,
+    Settings,
+)
+
+FIRST_DESCRIPTOR = 3
+MAX_THREADS_FOR_PORT = 128
+
+
+def socket_settings(address: str) -> list[str]:
+    """Return the lines of the socket unit, in the order in which `main` takes the sockets. Pure."""
+    return [
+        f"ListenStream={address}:80",
+        f"ListenStream={address}:443",
+        f"ListenStream=127.0.0.1:{CONTROL_PORT}",
+        f"ListenStream=127.0.0.1:{NAMES_PORT}",
+        f"ListenDatagram=127.0.0.1:{NAMES_PORT}",
+    ]
+
+
+def main() -> None:
+    """Serve until the process is ended."""
+    settings = Settings(**json.loads(SETTINGS_FILE.read_bytes()))
+    http, https, control, stream_queries, queries = (
+        socket.socket(fileno=FIRST_DESCRIPTOR + place) for place in range(5)
+    )
+    pem = ISSUER_FILE.read_text(encoding="utf-8")
+    issuer = Issuer(pem)
+    names = Names(settings, STATE_FOLDER, partial(serves_certificate, _trusting(pem)), _reload_name_server)
+    services = Services(settings, issuer, names)
+    handlers: dict[socket.socket, Callable[[socket.socket], None]] = {
+        http: partial(serve_http, services.answer),
+        https: partial(serve_https, server_context(issuer, settings.plays), services.answer),
+        control: partial(serve_http, partial(_answer_controller, services)),
+        stream_queries: partial(_serve_stream_queries, names),
+    }
+    for listener, handler in handlers.items():
+        threading.Thread(target=_accept, args=(listener, handler), daemon=True).start()
+    _serve_queries(names, queries)
+
+
+def _trusting(issuer_pem: str) -> ssl.SSLContext:
+    """Return a client's context that accepts only the certificates of this issuer."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.load_verify_locations(cadata=issuer_pem.partition("-----BEGIN PRIVATE KEY")[0])
+    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
+    return context
+
+
+def _reload_name_server() -> None:
+    # If it has not started yet, it reads the file then.
+    subprocess.run(["systemctl", "kill", "--signal=HUP", NAME_SERVER_UNIT], check=False)
+
+
+def _answer_controller(services: Services, request: Request) -> Answer:
+    if request.path == "/settle":
+        services.settle()
+    return json_answer(200, services.report())
+
+
+class _Workers:
+    """Runs each piece of work in a thread of its own. While there are too many, the next one waits."""
+
+    def __init__(self) -> None:
+        self._room = threading.Semaphore(MAX_THREADS_FOR_PORT)
+
+    def start(self, work: Callable[[], None]) -> None:
+        self._room.acquire()
+        threading.Thread(target=self._run, args=(work,), daemon=True).start()
+
+    def _run(self, work: Callable[[], None]) -> None:
+        try:
+            with contextlib.suppress(OSError):  # the client has gone
+                work()
+        finally:
+            self._room.release()
+
+
+def _accept(listener: socket.socket, handler: Callable[[socket.socket], None]) -> None:
+    def serve(connection: socket.socket) -> None:
+        with connection:
+            handler(connection)
+
+    listener.setblocking(True)
+    workers = _Workers()
+    while True:
+        with contextlib.suppress(ConnectionError):
+            workers.start(partial(serve, listener.accept()[0]))
+
+
+def _serve_queries(names: Names, queries: socket.socket) -> None:
+    def serve(query: bytes, client: tuple[str, int]) -> None:
+        if answer := answer_query(query, names.address_of):
+            queries.sendto(answer, client)
+
+    queries.setblocking(True)
+    workers = _Workers()
+    while True:
+        workers.start(partial(serve, *queries.recvfrom(4096)))
+
+
+def _serve_stream_queries(names: Names, connection: socket.socket) -> None:
+    connection.settimeout(TIMEOUT_S)
+    with connection.makefile("rb") as stream:
+        while answer := answer_query(stream.read(int.from_bytes(stream.read(2))), names.address_of):
+            connection.sendall(len(answer).to_bytes(2) + answer)
+
+
+if __name__ == "__main__":
+    main()

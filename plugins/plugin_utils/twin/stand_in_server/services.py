@@ -1,0 +1,60 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Pass each request to its stand-in, and report what was asked."""
+
+from __future__ import annotations
+
+import threading
+import time
+from collections import deque
+from typing import Any
+
+from .acme import Acme
+from .authority import Issuer
+from .messages import Answer, Request
+from .names import Names
+from .notifications import answer_notification
+from .settings import Settings, is_among
+
+MAX_NOTIFICATIONS = 10_000
+QUIET_S = 2.0
+LONGEST_WAIT_S = 20.0
+
+
+class Services:
+    """All stand-ins of a twin. Of a notification, it keeps only the time, the caller and the host."""
+
+    def __init__(self, settings: Settings, issuer: Issuer, names: Names):
+        self._settings = settings
+        self._names = names
+        self._acme = Acme(issuer, names.note_order, settings.challenges_ansible)
+        self._lock = threading.Lock()
+        self._notifications: deque[dict[str, Any]] = deque(maxlen=MAX_NOTIFICATIONS)
+        self._last_acme_s = -QUIET_S
+
+    def answer(self, request: Request) -> Answer:
+        """Return the answer to a request from the site."""
+        with self._lock:
+            if is_among(request.host, self._settings.acme_hosts):
+                self._last_acme_s = time.monotonic()
+                return self._acme.answer(request)
+            if is_among(request.host, self._settings.notified_hosts):
+                self._notifications.append(
+                    {"wall_s": time.time(), "caller": request.caller, "host": request.host}
+                )
+                return answer_notification(request)
+        return Answer(421, b"the twin has no stand-in for this host\n")
+
+    def settle(self) -> None:
+        """Choose where the ordered names lead. A server that has just started may still be ordering."""
+        deadline_s = time.monotonic() + LONGEST_WAIT_S
+        while time.monotonic() < min(self._last_acme_s + QUIET_S, deadline_s):
+            time.sleep(0.2)
+        self._names.settle()
+
+    def report(self) -> dict[str, Any]:
+        """Return who has ordered each name, and the latest notifications."""
+        with self._lock:
+            notifications = list(self._notifications)
+        orders = {name: ordered.caller for name, ordered in self._names.ordered.items()}
+        return {"orders": orders, "notifications": notifications}
