@@ -7,6 +7,7 @@ sops encrypts only the values of a file. Their names and types stay readable, so
 
 from __future__ import annotations
 
+import datetime
 import json
 import re
 from collections.abc import Mapping, Sequence
@@ -89,19 +90,21 @@ def _with_values(tree: Any, name: str, path: Sequence[str], values: SecretValues
         return tree
     key = f"{name}:{'.'.join(path)}"
     text = values.text(key)
-    if value_type not in ("bool", "int", "float"):
+    if value_type not in ("bool", "int", "float", "time"):
         return text
     if key in values.given:
         return yaml.safe_load(text)
     if value_type == "bool":
         return False
-    number = 1024 + int(digest_of(key), 16) % 30000  # it may be a port
-    return number if value_type == "int" else float(number)
+    if value_type == "time":
+        return datetime.datetime(2000, 1, 1, tzinfo=datetime.timezone.utc)  # noqa: UP017 - Python 3.9
+    # It may be a port, even as a float: that is the type of every number in JSON.
+    return 1024 + int(digest_of(key), 16) % 30000
 
 
 def _write(tree: Any, output_type: str) -> str:
     if not isinstance(tree, (dict, list)):
-        return tree if isinstance(tree, str) else json.dumps(tree)
+        return tree if isinstance(tree, str) else json.dumps(tree, default=str)
     if output_type == "yaml":
         return str(yaml.safe_dump(tree, sort_keys=False))
     if output_type not in ("dotenv", "ini") or isinstance(tree, list):

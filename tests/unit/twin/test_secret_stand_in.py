@@ -351,6 +351,11 @@ def test_sops_answers_in_the_format_of_its_file(name, text, options, expected):
     assert decrypt(name, text, options, values_with()[0]) == expected
 
 
+def test_a_number_in_json_is_a_whole_one_although_sops_calls_it_a_float():
+    text = json.dumps({"port": encrypted("float"), "sops": {}})
+    assert decrypt("a.json", text, {"extract": '["port"]'}, values_with()[0]).isdigit()
+
+
 def test_a_damaged_file_of_sops_is_read_or_is_one_clear_error():
     rng = random.Random(1)
     texts = [yaml.safe_dump(SOPS_TREE), json.dumps(SOPS_TREE), "a=1\n[a]\nb=2\n[sops]\n", "sops_mac=1\nA=2\n"]
