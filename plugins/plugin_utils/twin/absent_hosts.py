@@ -38,7 +38,8 @@ class AbsentHosts:
     @cached_property
     def names(self) -> list[str]:
         """Their names, in the inventory's order."""
-        return [name for name in self.inventory.hosts if name not in self.lab.site.hosts]
+        nodes = {node.name for node in self.lab.cluster.nodes}  # an idle node may have a host's name
+        return [name for name in self.inventory.hosts if name not in nodes]
 
     @cached_property
     def visible(self) -> list[str]:

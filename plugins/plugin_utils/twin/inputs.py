@@ -99,13 +99,13 @@ def differences(lab: TwinLab, inventory: SiteInventory) -> Iterator[str]:
     if invisible := [name for name in absent.names if name not in absent.visible]:
         yield f"The twin leaves out {_some(invisible)}, as {lab.file} does not list them."
     if absent.visible:
-        yield f"The playbooks see {_some(absent.visible)} of twin.other_hosts, which the twin lacks."
+        yield f"The twin lacks {_some(absent.visible)}, which templates still see (twin.other_hosts)."
     patterns = inventory.patterns()
     for term in patterns.terms(lab.site.twin.other_hosts):
         if not patterns.matches(term.lstrip("!&")):
             yield f"twin.other_hosts has {quoted(term)}, which matches no host of the inventory."
     for name, variables in host_overrides(lab.site, inventory).items():
-        if address := variables.get("ansible_host"):
+        if name not in absent.names and (address := variables.get("ansible_host")):
             yield f"In the twin, the ansible_host of {name} is {address}, unlike in the inventory."
 
 

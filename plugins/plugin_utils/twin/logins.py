@@ -71,15 +71,15 @@ def host_overrides(site: Site, inventory: SiteInventory) -> dict[str, dict[str, 
 
 
 def diversions(site: Site, inventory: SiteInventory, visible: Iterable[str]) -> dict[str, dict[str, str]]:
-    """Return variables for the `visible` hosts behind another port of a node's address. Pure.
+    """Return variables for the `visible` hosts whose logins would end at a node. Pure.
 
-    The twin's logins ignore ports, so a task for such a host would run on that node.
+    Such a host is behind another port of the node's address, or has the name of the twin's idle node.
     """
     nodes = {target.lower(): name for name in site.hosts for target in names_of(name, site)}
     overrides = {}
     for name in visible:
         node = nodes.get(_target(name, inventory).lower())
-        if node and _port(name, inventory) != _port(node, inventory):
+        if node and (node == name or _port(name, inventory) != _port(node, inventory)):
             overrides[name] = {"ansible_ssh_host": OUTSIDE_ADDRESS}
     return overrides
 

@@ -269,7 +269,12 @@ class Deployment:
         site = self.lab.site
         inventory = self.inputs.inventory
         copy = seal.add_file(INVENTORY_COPY, json.dumps(inventory.copy_for({*self.lab_addresses, *visible})))
-        by_host = logins.host_overrides(site, inventory) | logins.diversions(site, inventory, visible)
+        by_host = {
+            name: overrides
+            for name, overrides in logins.host_overrides(site, inventory).items()
+            if name in self.lab_addresses
+        }
+        by_host |= logins.diversions(site, inventory, visible)
         for name, overrides in by_host.items():
             seal.add_file(f"inventory/host_vars/{name}.json", json.dumps(overrides))
         return [*self._users_sources, str(copy)]
