@@ -45,7 +45,10 @@ def test_debian_is_called_assumed_if_nothing_settles_the_distribution(options):
         ({"hosts": {"web-ubuntu2204-1": {}}}, "ubuntu:22.04"),
         ({"shared": {"os": "jammy"}, "texts": NOBLE}, "ubuntu:22.04"),
         ({"shared": {"ansible_user": "ubuntu"}, "texts": NOBLE}, "ubuntu:24.04"),
-        ({"shared": {"ansible_user": "rocky"}, "texts": NOBLE}, "rockylinux:latest"),
+        (
+            {"shared": {"ansible_user": "centos"}, "texts": {"molecule/a/molecule.yml": ON_ROCKY}},
+            "rockylinux:9",
+        ),
         ({"tasks": "[dnf: {}]", "texts": NOBLE | {"molecule/a/molecule.yml": ON_ROCKY}}, "rockylinux:9"),
         ({"tasks": "[apt: {}]", "texts": NOBLE | {"molecule/a/molecule.yml": ON_ROCKY}}, "ubuntu:24.04"),
         ({"texts": {"../../.git/HEAD": "", "../../Vagrantfile": NOBLE["Vagrantfile"]}}, "ubuntu:24.04"),
@@ -127,6 +130,16 @@ def test_the_addresses_in_a_roles_vagrantfile_are_not_the_sites():
     assert said(hosts={"a": {}}, texts=texts) == ""
 
 
+def test_a_host_of_vagrant_that_no_play_reaches_brings_no_warning():
+    vagrantfile = 'c.vm.define "x" do |x|\n x.vm.network "private_network", ip: "10.9.9.9"\nend'
+    texts = {"Vagrantfile": vagrantfile, "site.yml": "- {hosts: a.example.com}"}
+    assert said(hosts={"a.example.com": {}, "local": {"ansible_host": "127.0.0.1"}}, texts=texts) == ""
+
+
+def test_a_role_for_docker_that_is_not_installed_needs_a_virtual_machine():
+    assert "Docker or Podman (role a.docker)" in said(tasks="[include_role: {name: a.docker}]")
+
+
 def test_an_own_role_off_ansibles_path_is_read_and_not_sent_to_galaxy():
     texts = {"playbooks/a.yml": "- {hosts: all, roles: [r]}", "roles/r/tasks/main.yml": "- ping: {}"}
     proposal = proposed(texts=texts, playbook="playbooks/a.yml")
@@ -142,7 +155,8 @@ def test_a_role_may_be_named_by_a_mapping():
 
 
 def test_a_file_of_requirements_installs_the_roles_that_it_lists_and_no_others():
-    installation = Installation("2.19.1", (), {}, requirements={"requirements.yml": "- src: a.nginx"})
+    requirements = {"roles/r/meta/requirements.yml": "- src: a.ngin", "requirements.yml": "- src: a.nginx"}
+    installation = Installation("2.19.1", (), {}, requirements=requirements)
     assert installation.install_command("role", ["a.nginx", "a.ngin"]) == (
         "ansible-galaxy role install -r requirements.yml; ansible-galaxy role install a.ngin"
     )

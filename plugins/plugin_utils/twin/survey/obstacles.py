@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from pathlib import PurePath
 
 from ....module_utils.words import counted, listed
 from ..inventory import LOCAL_NAMES
@@ -43,6 +44,7 @@ _CONTAINER_COMMAND = re.compile(
     r"|\b(docker|podman)[-\s]compose\s[^;&|]{0,200}?(?<![\w./-])(up|run|start)\b"
 )
 _CONTAINER_UNIT = re.compile(rf"^\[Container\]|^ExecStart=.*({_CONTAINER_COMMAND.pattern})", re.MULTILINE)
+_CONTAINER_ROLE = re.compile(r"(?<![a-z])(docker|podman)$")
 _KERNEL_COMMAND = re.compile(r"\b(modprobe|insmod|swapon)\b")
 _LOGIN_TARGET = re.compile(r"[\w.:-]+")
 _NO_DEBIAN_CONNECTION = re.compile(r"winrm|psrp|network_cli|netconf|httpapi")
@@ -74,7 +76,8 @@ class Installation:
         unlisted = list(names)
         for file, text in (self.requirements or {}).items():
             words = set(re.findall(r"[\w.-]+", text))
-            if words.intersection(unlisted):
+            is_of_a_role = "roles" in PurePath(file).parent.parent.parts
+            if words.intersection(unlisted) and not is_of_a_role:
                 commands.append(f"{install} -r {file}")
                 unlisted = [name for name in unlisted if name not in words]
         if unlisted:
@@ -229,6 +232,8 @@ def container_tasks(hosts: Sequence[Host]) -> Iterator[str]:
     """Yield a sentence on the tasks and the units that run containers on the hosts."""
     places = [task.place for host in hosts for task in host.tasks if _runs_container(host, task)]
     places += [place for host in hosts for place, text in host.texts.items() if _CONTAINER_UNIT.search(text)]
+    roles = [entry for host in hosts for play in host.plays for entry in play.roles.items()]
+    places += [f"role {name}" for name, is_found in roles if not is_found and _CONTAINER_ROLE.search(name)]
     if places:
         yield (
             f"The hosts run Docker or Podman ({few(places)}), which do not work inside a container. "

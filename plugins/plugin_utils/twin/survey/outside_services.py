@@ -10,13 +10,12 @@ from dataclasses import dataclass, field
 
 from ...cluster.stand_ins import MAX_NOTIFIED_HOSTS
 from ...users_ansible.secret_stores import store_of
-from ..inventory import LOCAL_NAMES
 from ..outside_hosts import ACME_HOSTS, HostKind, kind_of
-from .hosts import Host
+from .hosts import Host, controller_of
 from .obstacles import few
 from .plays import Play, Task
 from .signs import PROGRAM_KEYS, Signs, source_of, source_of_file
-from .variables import UNKNOWN, Variables, leaves
+from .variables import UNKNOWN, leaves
 
 ACME = Signs(
     modules=r"acme_\w+|letsencrypt",
@@ -100,7 +99,7 @@ def find_outside_services(
     hosts: Sequence[Host], plays: Sequence[Play], own_names: Collection[str]
 ) -> OutsideServices:
     """Return what the hosts and the controller call; `own_names` are those in the site."""
-    hosts = [*hosts, _controller(hosts[0], plays)]
+    hosts = [*hosts, controller_of(hosts, plays)]
     notified: dict[str, str] = {}
     unclear = []
     for name, user in (call for host in hosts for call in _notifications(host)):
@@ -118,16 +117,6 @@ def find_outside_services(
     readers = [f"`{program}` in a pipe" for text in texts for program in _SECRET_PROGRAM.findall(text)]
     readers += [f"{task.short_module} in {task.place}" for task in tasks if _reads_secrets(task)]
     return OutsideServices(ACME.users(hosts), notified, unclear, stores, readers)
-
-
-def _controller(some_host: Host, plays: Sequence[Play]) -> Host:
-    """Return localhost with its plays. Another host's variables stand for those of the group `all`."""
-    own_plays = [play for play in plays if play.hosts in LOCAL_NAMES]
-    written = dict(some_host.from_inventory)
-    for play in own_plays:
-        written = play.defaults | written | play.variables
-    variables = Variables({**written, **some_host.overriding})
-    return Host("localhost", (), variables, own_plays, {}, some_host.overriding)
 
 
 def _notifications(host: Host) -> Iterator[tuple[str, str]]:

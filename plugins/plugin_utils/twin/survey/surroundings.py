@@ -42,7 +42,7 @@ def find_surroundings(
     names = {name for host in hosts for name in names_of(host)}
     hints = [hint for hint in hints_in_hosts_files(_installed_texts(plays)) if hint.name in names]
     mentioned = {address for text in texts.values() for address in addresses_in(text)}
-    targets = {login_target(host) for host in hosts}
+    targets = {login_target(host) for host in hosts if host.plays}
     of_vagrant: dict[str, str] = {}
     for vagrantfile in vagrantfiles:
         own_hints = vagrantfile.hints(names)

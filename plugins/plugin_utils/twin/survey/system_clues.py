@@ -20,8 +20,8 @@ MODULE_FAMILIES = {
 }  # fmt: skip
 LOGIN_VARIABLES = ("ansible_user", "ansible_ssh_user")
 SYSTEM_VARIABLES = ("os", "os_image", "distro", "distribution", "box", "vm_image", "vm_template")
-CLOUD_LOGINS = ("ubuntu", "rocky", "almalinux", "centos", "fedora")
-"""The users that a distribution's cloud image comes with."""
+CLOUD_LOGINS = {"ubuntu": "Ubuntu", **dict.fromkeys(("rocky", "almalinux", "centos"), OS_FAMILIES["RedHat"])}
+"""The system that the user of a cloud image shows. Sites keep the name when they leave CentOS."""
 # A name such as oracle1 or rocky2 may only count hosts.
 _SYSTEM_IN_NAME = re.compile(r"(?<![a-z])(ubuntu-?\d\d\.?04|debian-?1[1-3]|rhel-?(8|9|10))(?!\d)")
 _FAMILY_TEST = re.compile(r"os_family\W+(lower\W+)?debian", re.IGNORECASE)
@@ -49,20 +49,24 @@ def _named_by_inventory(host: Host) -> Iterator[Mention]:
             yield Mention(given[name], f"{name} of {host.name}")
     for name in LOGIN_VARIABLES:
         if name not in host.overriding and given.get(name) in CLOUD_LOGINS:
-            yield Mention(given[name], f"{name} of {host.name}")
+            yield Mention(CLOUD_LOGINS[given[name]], f"{name} of {host.name}")
 
 
 def _with_versions(mentions: Sequence[Mention], trials: Sequence[Mention]) -> list[Mention]:
-    """Replace each mention without a version by those of the same distribution that have one."""
+    """Replace each mention without a version by those that say the same more exactly."""
     completed: list[Mention] = []
     for mention in {mention.title: mention for mention in reversed(mentions)}.values():
-        exact = _versions_of(mention.title, mentions) or _versions_of(mention.title, trials)
+        exact = _more_exact(mention, mentions) or _more_exact(mention, trials)
         completed += exact or [mention]
     return completed
 
 
-def _versions_of(family: str, mentions: Sequence[Mention]) -> list[Mention]:
-    return [mention for mention in mentions if mention.title.startswith(f"{family} ")]
+def _more_exact(vague: Mention, mentions: Sequence[Mention]) -> list[Mention]:
+    if vague.distribution is None:
+        return [
+            mention for mention in mentions if mention.distribution and mention.os_family == vague.os_family
+        ]
+    return [mention for mention in mentions if mention.title.startswith(f"{vague.title} ")]
 
 
 def _needed_families(hosts: Sequence[Host]) -> dict[str, str]:
