@@ -75,7 +75,8 @@ def source_of(task: Task) -> str:
 def source_of_file(host: Host, name: str) -> str:
     """Return the role of a template or file for a message, or else its name."""
     folders = PurePath(name).parent.parts
-    roles = [role for play in host.plays for role in play.roles if role in folders]
+    played = [role for play in host.plays for role in play.roles]
+    roles = [role for role in played if role in folders or role.rpartition(".")[2] in folders]
     return f"role {roles[0]}" if roles else name
 
 
