@@ -81,7 +81,7 @@ def main() -> None:
             for each in sorted(wanted)
             if (store.missing(*each) if module.check_mode else store.ensure(*each))
         ]
-    except LabError as error:
+    except (LabError, OSError) as error:
         module.fail_json(msg=f"the disk cannot be built: {error}")
     disks = [str(store.base(*each)) for each in sorted(wanted)]
     module.exit_json(changed=bool(made), made=made, disks=disks)

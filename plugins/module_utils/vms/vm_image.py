@@ -15,7 +15,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ..lab.command import run
+from ..lab.command import LabError, run
+from ..lab.image_layer import UNITS, WITHOUT_NETWORK, Layer
+from ..lab.root_files import path_below, vacate_below, write_below
 from . import kernel, kvm
 
 # Increase this when the steps below change the resulting disk.
@@ -162,50 +164,44 @@ class VmImages:
 
     @staticmethod
     def _make_disk(base: Path, images: Sequence[str], size: int, debian: Path) -> None:
-        # if this is killed, the next build of an image removes them
-        top, upper, work = (
-            base.with_suffix(suffix) for suffix in (".mnt", ".upper.building", ".work.building")
-        )
+        upper = base.with_suffix(
+            ".upper.building"
+        )  # if this is killed, the next build of an image removes it
         making = base.with_suffix(".making")
-        for folder in (top, upper, work):
-            folder.mkdir()
+        upper.mkdir()
+        layer = Layer(upper, [Path(image) for image in images], WITHOUT_NETWORK)
         try:
-            layers = f"lowerdir={':'.join(images)},upperdir={upper},workdir={work}"
-            run(["mount", "-t", "overlay", "overlay", "-o", layers, str(top)])
-            try:
-                _customise(top, debian)
-                run(
-                    [
-                        "mke2fs",
-                        "-q",
-                        "-t",
-                        "ext4",
-                        "-L",
-                        "root",
-                        "-d",
-                        str(top),
-                        str(making),
-                        f"{size // 1024}k",
-                    ]
-                )
-            finally:
-                run(["umount", str(top)])
+            with layer.mounted() as root:
+                _customise(layer, debian)
+                _pack_disk(root, making, size)
             making.rename(base)
         finally:
-            top.rmdir()
-            for folder in (upper, work):
-                shutil.rmtree(folder)
+            shutil.rmtree(upper)
             making.unlink(missing_ok=True)
 
 
-def _customise(root: Path, debian: Path) -> None:
-    """Add the kernel's modules to a container's root file system, and mask units that a VM does not need."""
-    shutil.copytree(debian / "lib/modules", root / "usr/lib/modules", dirs_exist_ok=True, symlinks=True)
-    # modprobe needs indexes that busybox's depmod does not write
-    run(["chroot", str(root), "depmod", kernel.release(debian)])
-    units = root / "etc/systemd/system"
+def _customise(layer: Layer, debian: Path) -> None:
+    """Add the kernel's modules to a container's root file system, and mask units that a VM does not need.
+
+    The root may be a user's image, so its links are not followed out of it, and its programs run confined.
+    """
+    release = kernel.release(debian)
+    modules = path_below(layer.root, f"lib/modules/{release}")
+    shutil.rmtree(modules, ignore_errors=True)
+    shutil.copytree(debian / "lib/modules" / release, modules, symlinks=True)
+    layer.run("/sbin/depmod", release)  # modprobe needs indexes that busybox's depmod does not write
     for unit in MASKED_UNITS:
-        link = units / unit
-        link.unlink(missing_ok=True)
-        link.symlink_to("/dev/null")
-    (root / "etc/fstab").write_text("", encoding="utf-8")
+        vacate_below(layer.root, f"{UNITS}/{unit}").symlink_to("/dev/null")
+    write_below(layer.root, "etc/fstab", "")
+    # A resolver's package leaves a link into /run, through which the initrd cannot write the machine's file.
+    if (path_below(layer.root, "etc") / "resolv.conf").is_symlink():
+        vacate_below(layer.root, "etc/resolv.conf")
+
+
+def _pack_disk(root: Path, disk: Path, size: int) -> None:
+    try:
+        run(["mke2fs", "-q", "-t", "ext4", "-L", "root", "-d", str(root), str(disk), f"{size // 1024}k"])
+    except LabError as error:
+        if "Could not allocate" not in str(error):
+            raise
+        raise LabError(f"its image does not fit into {size // 2**20}M; raise resource_limits.disk") from None

@@ -34,7 +34,7 @@ class Image(HandWritten):
     """`image` of a cluster, a group or a node; the keys of the narrower one replace those of the wider."""
 
     from_: HostImage | None = Field(default=None, alias="from")
-    """Only for the containers of a twin: [your own image](host-images.md), such as `ubuntu:24.04`, or the
+    """Only for the hosts of a twin: [your own image](host-images.md), such as `ubuntu:24.04`, or the
     path of a tar file with a root file system.
     """
     release: Literal["bookworm", "trixie"] = "bookworm"

@@ -22,8 +22,8 @@ def image_problems(cluster: Any, folder: Path) -> Iterator[Mistake]:
             yield Mistake(key, given="for bare metal or with vm.image", allowed="where the testbed builds it")
         elif (image.debs or image.files) and cluster.vm and cluster.vm.hypervisor:
             yield Mistake(key, given="local files for a remote hypervisor", allowed="sources and packages")
-        elif image.from_ and not (cluster.twin and cluster.provider == "container"):
-            yield Mistake(f"{key}.from", given=quoted(image.from_), allowed="only in a twin of containers")
+        elif image.from_ and not cluster.twin:
+            yield Mistake(f"{key}.from", given=quoted(image.from_), allowed="only in a twin")
         elif key != "image" and image.given.keys() >= BASES:
             yield Mistake(key, given="from and release", allowed="one of them")
         else:

@@ -38,6 +38,7 @@
 - name: Build root file systems (cached by recipe)
   foundation.testbed.container_image:
     nodes: "{{ groups['provider_vm'] | foundation.testbed.lab_nodes(hostvars) }}"
+    given: "{{ testbed_own_images.nodes | default({}) }}"
     state_dir: "{{ testbed_state_dir }}"
   register: lab_vm_image
   when: testbed_vm_image is not defined

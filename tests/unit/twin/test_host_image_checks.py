@@ -50,6 +50,10 @@ def test_a_group_replaces_the_clusters_distribution_and_keeps_its_other_keys(tmp
     assert given == [UBUNTU | {"packages": ["jq"]}, debian, debian]
 
 
+def test_virtual_machines_take_an_image_too(tmp_path):
+    assert images(tmp_path, image=UBUNTU, provider="vm") == [UBUNTU] * 3
+
+
 @pytest.mark.parametrize("form", ["{}", "docker-archive:{}", "oci-archive:{}:tag"])
 def test_a_file_is_found_from_the_inventorys_folder(tmp_path, form):
     (tmp_path / "my root.tar.gz").touch()
