@@ -28,14 +28,11 @@ WEB, MAIL = "10.77.231.11", "10.77.231.12"
 LAB = Path(STATE_DIR, "labs", NAME)
 TOKEN = "T0KEN-4711"
 WEBHOOK = f"https://hooks.slack.com/services/{TOKEN}"
-CLIENTS = ["certbot", "python3-certbot-dns-cloudflare", "dehydrated", "lego", "caddy"]
 TWIN = {
     "plugin": "foundation.testbed.cluster",
     "testbed_id": NAME,
     "subnet": "10.77.232.0/24",
     "applications": [NAME],
-    "metrics": False,
-    "image": {"packages": CLIENTS},
     "twin": {
         "inventories": "hosts",
         "playbooks": "site.yml",
@@ -56,6 +53,7 @@ PLAYBOOK = """
   become: true
   gather_facts: false
   tasks:
+    - apt: {name: caddy, install_recommends: false}
     - copy:
         dest: /etc/caddy/Caddyfile
         content: |
@@ -78,7 +76,7 @@ PLAYBOOK = """
       csr: /etc/ssl/ansible.csr
       fullchain_dest: /etc/ssl/ansible.pem
   tasks:
-    - service: {name: caddy, state: stopped, enabled: false}
+    - apt: {name: [certbot, python3-certbot-dns-cloudflare, dehydrated, lego], install_recommends: false}
     - copy: {dest: /etc/environment, content: "LANG=C.UTF-8\\n"}
     - unarchive: {src: pip.tar, dest: /opt}
     - copy: {dest: /etc/cloudflare.ini, content: dns_cloudflare_api_token = made-up, mode: "600"}
@@ -95,11 +93,11 @@ PLAYBOOK = """
         - >-
           openssl req -new -newkey rsa:2048 -nodes -keyout /etc/ssl/ansible.key -out /etc/ssl/ansible.csr
           -subj /CN=ansible.example.org
-    - {community.crypto.acme_certificate: {}, register: order}
+    - {community.crypto.acme_certificate: {}, register: first}
     - copy:
         dest: /tmp/challenge
-        content: "{{ order.challenge_data['ansible.example.org']['http-01'].resource_value }}"
-    - community.crypto.acme_certificate: {data: "{{ order }}"}
+        content: "{{ first.challenge_data['ansible.example.org']['http-01'].resource_value }}"
+    - community.crypto.acme_certificate: {data: "{{ first }}"}
     - copy: {src: company/, dest: /etc/company/}
     - name: Tell the team
       uri: {url: "{{ webhook }}", method: POST, body: "{{ token }}"}
@@ -182,7 +180,7 @@ def assert_stand_ins_answer(site):
     chain = CHAINS["pip.example.org"]
     before, after, answer, *page = site.on_mail(
         f"set -e; openssl x509 -noout -serial -in {chain};"
-        f"{in_unit} {PIP_CERTBOT} renew --quiet --force-renewal --no-random-sleep-on-renew;"
+        f"{in_unit} {PIP_CERTBOT} renew --quiet --force-renewal --no-random-sleep-on-renew 2> /tmp/log;"
         f"openssl x509 -noout -serial -in {chain}; openssl verify -untrusted {chain} {chain} > /dev/null;"
         f"curl -fsS -d text {WEBHOOK}; echo; curl -fsS https://shop.example.org/"
     ).split()
@@ -227,7 +225,7 @@ def test_the_proposed_load_verifies_the_certificate_and_the_verdict_lists_the_st
     assert (load["headers"], load["verify_certificate"]) == ({"Host": "shop.example.org"}, True)
     site.testbed("run", "announce.yml")
     assert_judged(last_results(site.folder), "stand_ins", "pass")
-    (run,) = site.folder.glob("runs/*-announce")
+    run = site.folder / "runs/latest"
     used = {(one["name"], one["caller"], one["task"]) for one in record(run)["stood_in"] if one["caller"]}
     assert used == {
         ("shop.example.org", "web", ""),
