@@ -25,5 +25,6 @@ def ask_yes_or_no(question: str) -> bool | None:
     except AnsibleError:  # the command runs in the background, or the terminal has gone
         return None
     if time.monotonic() - began_s >= ANSWER_S:  # Ansible returns what was typed without Enter
+        Display().display("")
         return None
     return answer.strip().lower() in (b"y", b"yes")

@@ -20,6 +20,7 @@ from .open_line import replace_content
 from .outside_hosts import HostKind, kind_of, with_redirects
 from .proxy import leads_into_site
 from .refusals import Refusal
+from .stand_in_server.settings import is_among
 
 Ask = Callable[[str], bool | None]
 """Puts a question to the user; returns None if there is no answer."""
@@ -46,6 +47,8 @@ class Playing:
     variables_naming: Callable[[str], Sequence[str]]
     publish: Callable[[int, int], None]
     """Tells the user's Ansible how many clients are held, and how often the user has said yes."""
+    notified_hosts: Sequence[str] = ()
+    """Those of the stand-in, which `twin.downloads` must not have as well."""
 
 
 class DownloadGate:
@@ -172,7 +175,8 @@ class DownloadGate:
 
     def _is_still_to_decide(self, host: str) -> bool:
         is_decided = host in self._asked or host in self._opened or self._rules.allows(host, 443)
-        return not is_decided and host not in self._rules.original_names
+        is_notified = is_among(host, self._playing.notified_hosts)
+        return not (is_decided or is_notified or host in self._rules.original_names)
 
     def _write(self, entries: Sequence[str], place: str) -> None:
         file = self._playing.file

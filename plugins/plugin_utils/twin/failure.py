@@ -62,7 +62,10 @@ def explain_absent_hosts(result: PlaybookResult, absent: AbsentHosts, calls: Cal
     failed += [task for task in result.failed if task.host in absent.names]
     targets = [target for task in failed for target in task.delegates or [task.host]]
     message = "\n".join(task.message for task in failed)
-    return list(absent.explain_task(targets, message)) or list(absent.explain_calls(calls))
+    # A refused download has advice of its own, and the site does need that host.
+    refused = {refusal.host.partition(":")[0] for refusal in result.blocked if refusal.is_own}
+    other_calls = {node: called - refused for node, called in calls.items()}
+    return list(absent.explain_task(targets, message)) or list(absent.explain_calls(other_calls))
 
 
 def with_reason(result: PlaybookResult, folder: Path) -> str:

@@ -59,7 +59,8 @@ def open_gate(
             if not counts.closed:  # a held client may outlive the playbook
                 counts.write(f"{held_count} {yes_count}\n")
 
-        playing = Playing(Path(lab.file), show, caller_at, is_of_inventory, variables_of, publish)
+        notified = lab.site.twin.stand_ins.notifications
+        playing = Playing(Path(lab.file), show, caller_at, is_of_inventory, variables_of, publish, notified)
         gate = DownloadGate(rules_of(lab, inventory), playing, ask)
         yield gate
         gate.close()

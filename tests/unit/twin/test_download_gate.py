@@ -8,6 +8,7 @@ import contextlib
 import socket
 import threading
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
 from ipaddress import IPv4Network
 from types import SimpleNamespace
 
@@ -22,6 +23,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.download_g
     find_caller,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.downloads import DownloadRules
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.failure import explain_absent_hosts
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.playbooks import PlaybookResult
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.proxy import Proxy
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.refusals import advise, variables_naming
 from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.late_answers import (
@@ -119,6 +122,20 @@ def test_a_package_source_is_opened_with_its_redirects_but_not_with_a_declined_o
     assert [twin.reach("dl.google.com"), twin.reach("go.dev"), len(twin.questions)] == [True, False, 2]
 
 
+def test_a_yes_opens_no_redirect_for_which_a_stand_in_answers(twin):
+    playing = replace(twin.playing, notified_hosts=["api.github.com"])
+    twin.gate = DownloadGate(RULES, playing, lambda _question: True)
+    twin.reach("repo.packagist.org")
+    assert twin.listed() == ["repo.packagist.org", "codeload.github.com"]
+
+
+def test_a_refused_host_of_the_site_is_not_also_called_needless(twin):
+    twin.reach("gitlab.corp.test")
+    absent = SimpleNamespace(explain_task=lambda *_task: [], explain_calls=lambda calls: calls["web1"])
+    result = PlaybookResult(2, [], twin.gate.refusals)
+    assert explain_absent_hosts(result, absent, {"web1": {"gitlab.corp.test", "mail"}}) == ["mail"]
+
+
 def test_after_a_no_the_host_is_not_asked_about_again_but_others_are(twin):
     twin.answer = lambda: False
     assert not any(map(twin.reach, ["a.test", "a.test", "b.test"]))
@@ -151,7 +168,7 @@ def test_many_clients_wait_for_one_question(twin):
         twin.questions.append(question)
         return all_held.wait(30)
 
-    twin.gate = DownloadGate(RULES, Playing(**{**vars(twin.playing), "publish": publish}), ask)
+    twin.gate = DownloadGate(RULES, replace(twin.playing, publish=publish), ask)
     with connection() as (_client, accepted), ThreadPoolExecutor(3) as pool:
         assert all(pool.map(lambda _number: twin.gate.admits("get.test", 443, accepted), range(3)))
     assert len(twin.questions) == 1
