@@ -60,7 +60,8 @@ class AbsentHosts:
         own = addresses.own_addresses(list(hosts.values()), [])
         by_target = {name.lower(): name for name in self.names}
         for name in self.names:
-            for target in (*addresses.names_of(hosts[name]), *(str(one.address) for one in own[name])):
+            certain = [str(candidate.address) for candidate in own[name] if not candidate.is_guess]
+            for target in (*addresses.names_of(hosts[name]), *certain):
                 by_target.setdefault(target.lower(), name)
         return {target: name for target, name in by_target.items() if target not in taken}
 
