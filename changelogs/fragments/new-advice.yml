@@ -5,5 +5,5 @@ minor_changes:
   - "The hosts of a twin take ``image.from`` with ``provider: vm`` too. They boot Debian's kernel."
 bugfixes:
   - "``testbed new`` no longer takes a distribution or addresses from unused or downloaded roles, sends a repository's own roles to Galaxy, or warns of tasks for other systems that have a condition."
-  - "Hosts from one image with apt no longer share a machine id, and their ``systemd-resolved`` is not masked. Such hosts are created again at the next ``testbed up``."
-  - "The manual's image of Rocky Linux applies kernel settings at boot, can install ``curl``, has EPEL, and also builds from AlmaLinux. An image without ``systemd-sysctl`` is refused, as its hosts would lose those settings."
+  - "Hosts from one image with apt no longer share a machine id, and their ``systemd-resolved`` is not masked. Existing hosts get that after ``testbed down`` and ``testbed up``."
+  - "The manual's image of Rocky Linux applies kernel settings at boot, can install ``curl``, has EPEL, and also builds from AlmaLinux. An image without ``systemd-sysctl`` gets a warning, as its hosts lose those settings."

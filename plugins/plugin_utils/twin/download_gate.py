@@ -17,7 +17,7 @@ from ..users_ansible.outcome import TaskResult
 from .downloads import DownloadRules, entry_for
 from .downloads_key import with_download
 from .open_line import replace_content
-from .outside_hosts import HostKind, kind_of, with_redirects
+from .outside_hosts import ALSO_APIS, HostKind, kind_of, with_redirects
 from .proxy import leads_into_site
 from .refusals import Refusal
 from .stand_in_server.settings import is_among
@@ -42,8 +42,6 @@ class Playing:
     """The twin's `cluster.yml`."""
     show: Callable[[str], None]
     caller_at: Callable[[str], Caller]
-    is_of_inventory: Callable[[str], bool]
-    """Whether a host's templates or variables give it this name or address. The rules have the plain ones."""
     variables_naming: Callable[[str], Sequence[str]]
     publish: Callable[[int, int], None]
     """Tells the user's Ansible how many clients are held, and how often the user has said yes."""
@@ -134,11 +132,7 @@ class DownloadGate:
     def _refusal(self, entry: str) -> Refusal:
         task = self._callers.get(entry, Caller("")).task
         name = entry.partition(":")[0].removesuffix(".")
-        is_own = (
-            name in self._rules.original_names
-            or entry in self._in_site
-            or self._playing.is_of_inventory(name)
-        )
+        is_own = name in self._rules.original_names or entry in self._in_site
         return Refusal(entry, kind_of(entry, task.action if task else ""), is_own)
 
     @contextlib.contextmanager
@@ -204,7 +198,7 @@ def question(entry: str, redirects: Sequence[str], caller: Caller, file: Path) -
         lines.append(f"The task is {caller.task.name!r} ({caller.task.place}).")
     if redirects:
         lines.append(f"A yes also opens {listed(redirects)}, to which it sends its clients.")
-    if kind is not HostKind.PACKAGES:
+    if kind is not HostKind.PACKAGES or any(host in ALSO_APIS for host in (entry, *redirects)):
         lines.append(
             "Say no if it is an API or a webhook: with real secrets, tasks could change real things."
         )

@@ -89,6 +89,8 @@ PACKAGE_SOURCES: Mapping[str, tuple[str, ...]] = {
     "repo.mongodb.org": (),
 }  # fmt: skip
 """The usual public sources, each with the hosts to which it redirects or refers its clients."""
+ALSO_APIS = ("api.github.com", "gitlab.com", "api.launchpad.net")
+"""The hosts among these at which a token can also change things."""
 
 ACME_HOSTS = (
     "acme-v02.api.letsencrypt.org", "acme-staging-v02.api.letsencrypt.org", "acme.zerossl.com",
@@ -142,7 +144,10 @@ _MODULE_PATTERNS = {
     ),
     HostKind.SECRETS: ("vault_*", "onepassword*"),
     HostKind.DNS: ("*_dns", "*_dns_record*", "route53*", "dnsimple*", "dnsmadeeasy", "gandi_livedns"),
-    HostKind.CLOUD: ("ec2_*", "s3_*", "aws_*", "azure_rm_*", "gcp_*", "hcloud_*", "proxmox*", "vmware_*"),
+    HostKind.CLOUD: (
+        "ec2_*", "s3_*", "aws_*", "azure_rm_*", "gcp_*", "hcloud_*", "proxmox*", "vmware_*", "gitlab_*",
+        "github_deploy_key", "github_key", "github_repo", "github_webhook",
+    ),
 }  # fmt: skip
 _PACKAGE_HOSTS = {*PACKAGE_SOURCES, *(host for hosts in PACKAGE_SOURCES.values() for host in hosts)}
 
@@ -150,12 +155,15 @@ _PACKAGE_HOSTS = {*PACKAGE_SOURCES, *(host for hosts in PACKAGE_SOURCES.values()
 def kind_of(host: str, module: str = "") -> HostKind:
     """Return what a host is for; it may have a port. `module` is that of the task which calls it."""
     name = host.partition(":")[0].lower().removesuffix(".")
+    by_module = _first_match(module.rpartition(".")[2], _MODULE_PATTERNS)
+    if name in ALSO_APIS and by_module is not HostKind.UNKNOWN:
+        return by_module
     if name in _PACKAGE_HOSTS:
         return HostKind.PACKAGES
     by_name = _first_match(name, _HOST_PATTERNS)
     if by_name is not HostKind.UNKNOWN:
         return by_name
-    return _first_match(module.rpartition(".")[2], _MODULE_PATTERNS)
+    return by_module
 
 
 def _first_match(name: str, patterns_by_kind: Mapping[HostKind, tuple[str, ...]]) -> HostKind:

@@ -164,9 +164,8 @@ class Deployment:
                 self.standing_in.note_playbook(tasks)
         for task in tasks:
             if task.status in ("failed", "unreachable"):
-                task.obstacle = " ".join(
-                    self.absent.explain_task(task.delegates or [task.host], task.message)
-                )
+                # Only the host on which a task has run is certain. A message may name any other by chance.
+                task.obstacle = " ".join(self.absent.explain_task(task.delegates or [task.host], ""))
             if task.status == "failed" and not task.obstacle:
                 task.obstacle = self._obstacle(task, blocked, lookups_behind([task], lookups))
         return status, tasks
@@ -177,10 +176,11 @@ class Deployment:
         Their lookups run inside the seal, so they give what the playbooks get.
         """
         home = (self.lab.folder / self.lab.site.twin.playbooks[0]).parent
+        hosts = list(self.lab_addresses) if self.absent.visible else ["all"]
         with self._opened(lambda _line: None, []) as seal:
             (seal.shared / "looking").mkdir()
             playbook = variables.write_playbook(
-                seal.shared / "looking", entering.INSIDE / "looking", home, names
+                seal.shared / "looking", entering.INSIDE / "looking", home, names, hosts
             )
             command = self._command(seal, Playbook([str(playbook)]))
             seal.run(

@@ -12,7 +12,6 @@ from typing import NamedTuple, TypeVar
 
 from pydantic import TypeAdapter, ValidationError
 
-from ...module_utils.words import listed
 from ..inputs.printable import printable
 from ..records.stood_in import StoodIn, add_stood_in, forget_stood_in
 from ..users_ansible import secret_plugin
@@ -21,11 +20,11 @@ from ..users_ansible.secret_hooks import FAILED_FILE, GIVEN_FILE, KEYS_FILE
 from ..users_ansible.secret_plugin import FOLDER, PACKAGE
 from ..users_ansible.secret_values import ANY_FIELD
 from .seal import Seal
+from .survey.obstacles import few
 
 Given = Mapping[str, str] | None
 """The values that the user gives; None if the twin has no stand-in for secrets."""
 MODULES = ("secret_answers", "secret_hooks", "secret_stores", "secret_values", "sops_files")
-MAX_NAMED = 5
 Record = TypeVar("Record")
 
 
@@ -99,18 +98,12 @@ def unused_values_warning(given: Given, stood_in: Collection[StoodIn]) -> str:
     unused = [key for key in given or () if key not in asked]
     if not unused:
         return ""
-    return printable(f"twin.stand_ins.secrets gives {_some(unused)}, but no lookup has asked for such a key.")
+    return printable(f"twin.stand_ins.secrets gives {few(unused)}, but no lookup has asked for such a key.")
 
 
 def advise_stand_in(lookups: Sequence[str], file: str) -> str:
     """Return what to do after lookups in a store of secrets have failed. Pure."""
     return (
-        f"A lookup in a store of secrets has failed: {printable(_some(lookups))}. A twin cannot reach an "
+        f"A lookup in a store of secrets has failed: {printable(few(lookups))}. A twin cannot reach an "
         f"outside store. To answer with made-up values, set twin.stand_ins.secrets to true in {file}."
     )
-
-
-def _some(names: Sequence[str]) -> str:
-    if len(names) > MAX_NAMED:
-        names = [*names[:MAX_NAMED], f"{len(names) - MAX_NAMED} more"]
-    return listed(names)

@@ -40,14 +40,10 @@ def open_gate(
         for name, host in lab.site.hosts.items()
         for interface in host.interfaces.values()
     }
-    absent = AbsentHosts(lab, inventory)
 
     def caller_at(address: str) -> Caller:
         tasks = parse_tasks(seal.read_file(task_events.FILE), lab.folder)
         return find_caller(hosts_by_address.get(address), tasks)
-
-    def is_of_inventory(name: str) -> bool:
-        return name in absent.by_target
 
     def variables_of(host: str) -> list[str]:
         return variables_naming(host, inventory.variables.values(), _yaml_texts(lab))
@@ -60,7 +56,7 @@ def open_gate(
                 counts.write(f"{held_count} {yes_count}\n")
 
         notified = lab.site.twin.stand_ins.notifications
-        playing = Playing(Path(lab.file), show, caller_at, is_of_inventory, variables_of, publish, notified)
+        playing = Playing(Path(lab.file), show, caller_at, variables_of, publish, notified)
         gate = DownloadGate(rules_of(lab, inventory), playing, ask)
         yield gate
         gate.close()
@@ -96,6 +92,7 @@ def rules_of(lab: TwinLab, inventory: SiteInventory) -> DownloadRules:
         for variable in ("ansible_host", "ansible_ssh_host")
     ]
     original_names = {str(name).lower() for name in (*inventory.hosts, *targets)}
+    original_names.update(AbsentHosts(lab, inventory).by_target)  # with their templates resolved
     return DownloadRules(_sources(lab), lab.site.twin.downloads, original_names, lab.site.networks)
 
 

@@ -30,8 +30,10 @@ def link_variable_folders(folder: Path, home: Path) -> None:
             (folder / name).symlink_to(home / name)
 
 
-def write_playbook(folder: Path, seen_as: Path, home: Path, names: Iterable[str]) -> Path:
-    """Write a playbook that looks up variables for every host, and return its path below `seen_as`."""
+def write_playbook(
+    folder: Path, seen_as: Path, home: Path, names: Iterable[str], hosts: Iterable[str] = ("all",)
+) -> Path:
+    """Write a playbook that looks up variables for some hosts, and return its path below `seen_as`."""
     link_variable_folders(folder, home)
     for name in ("collections", "lookup_plugins", "filter_plugins"):  # the variables' templates may need them
         if (home / name).is_dir():
@@ -49,7 +51,7 @@ def write_playbook(folder: Path, seen_as: Path, home: Path, names: Iterable[str]
         }
         for name in names
     ]
-    play = {"hosts": "all", "gather_facts": False, "tasks": tasks}
+    play = {"hosts": list(hosts), "gather_facts": False, "tasks": tasks}
     (folder / PLAYBOOK).write_text(json.dumps([play]), encoding="utf-8")
     return seen_as / PLAYBOOK
 

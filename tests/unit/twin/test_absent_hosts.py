@@ -10,7 +10,12 @@ from pathlib import Path
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import parse_cluster
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.twin_hosts import TwinLab
-from ansible_collections.foundation.testbed.plugins.plugin_utils.twin import call_watch, inputs, logins
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin import (
+    call_watch,
+    inputs,
+    logins,
+    way_out,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.absent_hosts import AbsentHosts
 from ansible_collections.foundation.testbed.tests.support.surveys import inventory_of
 from hypothesis import given
@@ -107,3 +112,10 @@ def test_a_query_gives_its_name_and_any_other_packet_its_target():
 @given(st.sampled_from([call_watch.ARP, call_watch.IPV4, 0]), st.binary(max_size=80))
 def test_no_packet_of_a_node_raises(protocol, packet):
     call_watch.parse_call(protocol, packet)
+
+
+def test_no_download_reaches_the_address_that_a_template_gives_an_absent_host():
+    absent = absent_of()
+    absent.inventory.variables["db1"]["private_ip"] = "192.0.2.7"
+    rules = way_out.rules_of(absent.lab, absent.inventory)
+    assert (rules.is_in_site("192.0.2.7"), rules.is_in_site("192.0.2.8")) == (True, False)

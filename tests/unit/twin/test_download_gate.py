@@ -32,7 +32,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.l
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.outcome import TaskResult
 
-RULES = DownloadRules([], ["*.listed.test"], {"gitlab.corp.test"}, [IPv4Network("10.1.0.0/24")])
+RULES = DownloadRules(
+    [], ["*.listed.test"], {"gitlab.corp.test", "templated.test"}, [IPv4Network("10.1.0.0/24")]
+)
 RECORDS = {
     "inside.test": ("inside.test", "10.1.0.9"),
     "inside.listed.test": ("inside.listed.test", "10.1.0.9"),
@@ -88,7 +90,7 @@ def twin(tmp_path, monkeypatch):
     monkeypatch.setattr(socket, "getaddrinfo", look_up)
     twin.playing = Playing(
         twin.file, twin.lines.append, lambda _address: Caller("web1", twin.task),
-        {"templated.test"}.__contains__, lambda _host: ["app_repo"],
+        lambda _host: ["app_repo"],
         lambda *counts: twin.counts.append(counts),
     )  # fmt: skip
     twin.gate = DownloadGate(RULES, twin.playing, ask)
@@ -276,3 +278,11 @@ def test_a_failed_module_waits_for_the_open_question(tmp_path):
     threading.Timer(0.3, lambda: (tmp_path / "next").replace(file)).start()
     (tmp_path / "next").write_text("1 0\n0 1\n")
     assert again_after_yes(results.pop, file)() == {"changed": True}
+
+
+def test_a_package_source_that_is_also_an_api_is_offered_with_a_warning_and_never_to_its_modules(twin):
+    twin.answer = lambda: False
+    twin.reach("repo.packagist.org")
+    twin.task = task(action="community.general.gitlab_runner")
+    twin.reach("gitlab.com")
+    assert ["Say no if it is an API" in question for question in twin.questions] == [True]

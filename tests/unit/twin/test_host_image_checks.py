@@ -118,12 +118,13 @@ def test_a_root_with_a_servers_programs_lacks_nothing(tmp_path):
     assert content.missing_parts(write_root(tmp_path, dict.fromkeys(SERVER, "") | python)) == []
 
 
-def test_a_root_must_apply_kernel_settings_at_boot_and_a_virtual_machine_must_load_modules(tmp_path):
+def test_a_root_should_apply_kernel_settings_at_boot_and_a_virtual_machine_must_load_modules(tmp_path):
     root = write_root(tmp_path, dict.fromkeys([*SERVER, "usr/bin/python3", "sbin/init"], ""))
+    assert content.applies_kernel_settings(root)
     (root / "lib/systemd/systemd-sysctl").unlink()
-    assert content.missing_parts(root) == ["systemd-sysctl (/lib/systemd/systemd-sysctl)"]
+    assert (content.missing_parts(root), content.applies_kernel_settings(root)) == ([], False)
     missing = content.missing_parts(root, is_vm=True)
-    assert [part.split()[0] for part in missing] == ["systemd-sysctl", "depmod", "modprobe"]
+    assert [part.split()[0] for part in missing] == ["depmod", "modprobe"]
 
 
 def test_all_that_a_root_lacks_is_listed_although_this_machine_has_it(tmp_path):

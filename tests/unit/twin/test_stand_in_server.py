@@ -239,14 +239,15 @@ def test_a_name_does_not_fail_over_during_a_fault_nor_in_a_copy_but_follows_a_de
 
 
 def test_a_wildcard_covers_one_label_but_no_download_and_no_notified_host(twin):
-    twin.order("*.shop.test", "*.slack.com", "hooks.slack.com")
+    twin.order("*.shop.test", "*.slack.com")
     hosts = ("www.shop.test", "a.b.shop.test", "shop.test", "mirror.shop.test", "hooks.slack.com")
     assert list(map(twin.names.address_of, hosts)) == [WEB, OUTSIDE, OUTSIDE, OUTSIDE, OBSERVER]
 
 
-def test_a_wildcard_among_the_notified_hosts_does_not_answer_for_the_sites_own_name(twin):
-    twin.order("www.chat.test")
-    assert twin.names.address_of("www.chat.test") == WEB
+@pytest.mark.parametrize("notified", ["www.chat.test", "hooks.slack.com"])
+def test_no_stand_in_for_notifications_answers_for_a_name_that_the_site_has_ordered(twin, notified):
+    twin.order(notified)
+    assert twin.names.address_of(notified) == WEB
 
 
 def test_the_name_server_reloads_only_for_a_new_domain(twin):

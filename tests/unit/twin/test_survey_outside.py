@@ -51,7 +51,10 @@ def test_a_client_of_acme_gets_the_stand_in_for_certificates(options, user):
         ({"tasks": "[rocketchat: {domain: chat.example.com}]"}, ["chat.example.com"]),
         ({"tasks": "[uri: {url: 'https://hooks.slack.com/services/{{ a }}'}]"}, ["hooks.slack.com"]),
         (
-            {"tasks": "[uri: {url: '{{ webhook }}'}]", "shared": {"webhook": "https://a.example.com/b"}},
+            {
+                "tasks": "[uri: {url: '{{ webhook }}', method: POST}]",
+                "shared": {"webhook": "https://a.example.com/b"},
+            },
             ["a.example.com"],
         ),
         ({"tasks": "[cron: {job: 'backup && curl https://hc-ping.com/a'}]"}, ["hc-ping.com"]),
@@ -67,7 +70,9 @@ def test_a_notified_host_gets_a_stand_in_and_is_not_offered_as_a_download(option
 
 def test_a_webhook_in_a_vault_is_asked_for_and_never_shown():
     shared = {"webhook": "https://hidden.example.com/token"}
-    proposal = proposed(tasks="[uri: {url: '{{ webhook }}'}]", shared=shared, secrets=["webhook"])
+    proposal = proposed(
+        tasks="[uri: {url: '{{ webhook }}', method: POST}]", shared=shared, secrets=["webhook"]
+    )
     assert "uri in site.yml:2" in warning_on(proposal, "Add it to twin.stand_ins.notifications")
     assert "hidden" not in cluster_text(proposal) + "".join(proposal.warnings)
 
@@ -143,7 +148,11 @@ def test_disks_network_mounts_and_tunnels_get_one_warning_each(options, kind):
         },
         {"texts": role(template="# MDomain a\n<a href='https://discord.com/invite/a'>")},
         {"tasks": "[mattermost: {url: 'https://chat.example.com'}]", "hosts": {"chat.example.com": {}}},
-        {"tasks": "[uri: {url: '{{ webhook }}'}]", "shared": {"webhook": "http://localhost:9000/a"}},
+        {
+            "tasks": "[uri: {url: '{{ webhook }}', method: POST}]",
+            "shared": {"webhook": "http://localhost:9000/a"},
+        },
+        {"tasks": "[shell: 'curl https://sentry.io/get-cli/ | sh']"},
         {"shared": {"a": "{{ lookup('password', 'a') }} {{ lookup('pipe', 'date +%s') }}"}},
         {"tasks": "[mount: {path: /dev/shm, fstype: tmpfs}, mount: {fstype: nfs, state: absent}]"},
     ],
@@ -152,6 +161,11 @@ def test_what_only_looks_alike_gets_no_stand_in_and_no_warning(options):
     proposal = proposed(**options)
     assert stand_ins_of(proposal) is None
     assert [warning for warning in proposal.warnings if "Ansible lacks" not in warning] == []
+
+
+def test_a_check_of_the_sites_own_chat_gets_no_stand_in():
+    tasks = "[uri: {url: 'https://{{ mattermost_domain }}/api/v4/system/ping'}]"
+    assert stand_ins_of(proposed(tasks=tasks, shared={"mattermost_domain": "chat.example.com"})) is None
 
 
 def test_many_users_still_take_one_short_warning():

@@ -92,6 +92,11 @@ class HostImages:
             self._roots[name] = self._fetch(name)
             if closed := self._closed_hosts(self._roots[name], inventory):
                 self._warn(f"The repositories of {name} are closed. {self._how_to_open(closed, inventory)}")
+            if not (content.has_apt(self._roots[name]) or content.applies_kernel_settings(self._roots[name])):
+                self._warn(
+                    f"{name} lacks systemd-sysctl, so its hosts lose their kernel settings at each boot. "
+                    "Red Hat's family has it in the package systemd-udev."
+                )
         stack = self._stack(self._roots[name], image, packages)
         if stack.base is None:
             self._require_usable(name, stack.root, image)

@@ -17,12 +17,8 @@ from ..downloads import AptSource, apt_sources
 
 PROGRAM_FOLDERS = ("usr/bin", "usr/sbin", "bin", "sbin", "usr/local/bin", "usr/local/sbin")
 # The testbed's units name these by their paths.
-FILES = {
-    "systemd": "lib/systemd/systemd",
-    "systemd-sysctl": "lib/systemd/systemd-sysctl",
-    "sshd": "usr/sbin/sshd",
-    "Python": "usr/bin/python3",
-}
+FILES = {"systemd": "lib/systemd/systemd", "sshd": "usr/sbin/sshd", "Python": "usr/bin/python3"}
+SYSCTL = "lib/systemd/systemd-sysctl"
 VM_FILES = {"init": "sbin/init", "depmod": "sbin/depmod", "modprobe": "sbin/modprobe"}
 PROGRAMS = ("nft", "ip", "sh", "sed", "install", "getent", "useradd", "nsenter", "unshare", "mountpoint")
 OLDEST_PYTHON = (3, 9)
@@ -40,6 +36,11 @@ def has_program(root: Path, name: str) -> bool:
 def has_apt(root: Path) -> bool:
     """Return whether the testbed can install packages in an image."""
     return has_program(root, "apt-get") and has_program(root, "dpkg")
+
+
+def applies_kernel_settings(root: Path) -> bool:
+    """Return whether an image's hosts would apply their files in sysctl.d at boot."""
+    return path_below(root, SYSCTL).is_file()
 
 
 def missing_parts(root: Path, is_vm: bool = False) -> list[str]:

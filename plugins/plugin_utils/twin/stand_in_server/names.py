@@ -88,12 +88,12 @@ class Names:
         return ordered.address or self._default_address(ordered)
 
     def _is_the_sites(self, host: str) -> bool:
-        """Return whether the site has ordered a name that only a wildcard among the notified hosts covers.
+        """Return whether the site has ordered a name that is among the notified hosts, as for its own chat.
 
         A load on that name must not get the stand-in's success.
         """
-        is_named = host in self._settings.notified_hosts or is_among(host, self._settings.acme_hosts)
-        return host in self._ordered and not is_named and not is_among(host, self._settings.outside_hosts)
+        foreign = [*self._settings.acme_hosts, *self._settings.outside_hosts]
+        return host in self._ordered and not is_among(host, foreign)
 
     def settle(self) -> None:
         """Choose the address of every ordered name again."""

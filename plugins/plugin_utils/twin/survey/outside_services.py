@@ -47,6 +47,7 @@ _HOST_NAME = r"(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\.){1,8}[a-z]{2,24}"
 _URL_HOST = re.compile(rf"""\bhttps?://(?:[^\s/@]*@)?({_HOST_NAME})(?::443|:80)?(?![^\s/"'?])""")
 _CALLING_LINE = re.compile(r"^.{0,200}?(?:curl|wget|url|hook).*", re.MULTILINE | re.IGNORECASE)
 _WEBHOOK_VARIABLE = re.compile(r"\{\{[^}]{0,100}(webhook|slack|mattermost|discord)")
+_RUNS_DOWNLOAD = re.compile(r"\|[^|]{0,100}\b(?:ba)?sh\b")
 _LOOKUP = re.compile(r"""\b(?:lookup|query|q)\(\s*["']([\w.]+)["']""")
 _SECRET_PROGRAM = re.compile(
     r"""pipe["']\s*,\s*["'](op|bw|pass|gopass|lpass|vault|sops|gpg2?|aws (?:ssm|secretsmanager)) """
@@ -131,7 +132,9 @@ def _notifications(host: Host) -> Iterator[tuple[str, str]]:
 
 def _notified_by(host: Host, task: Task) -> Sequence[str]:
     module = task.short_module
-    is_webhook = module == "uri" and _WEBHOOK_VARIABLE.search(str(task.arguments.get("url")).lower())
+    # A request that sends nothing may check the site's own chat, or download it.
+    is_sending = module == "uri" and str(task.arguments.get("method")).upper() in ("POST", "PUT")
+    is_webhook = is_sending and _WEBHOOK_VARIABLE.search(str(task.arguments.get("url")).lower())
     if is_webhook or module in MODULE_HOSTS or kind_of("", module) is HostKind.NOTIFICATIONS:
         url = host.words_in(task, *URL_KEYS)
         if module == "rocketchat":
@@ -140,7 +143,7 @@ def _notified_by(host: Host, task: Task) -> Sequence[str]:
             return names
         is_hidden = not url or UNKNOWN in url  # any other is an address, a short name, or has a port
         return [UNKNOWN] if is_hidden else []
-    if module == "uri":
+    if module == "uri" and "dest" not in task.arguments:
         return _well_known_hosts(host.words_in(task, "url"))
     if module in ("command", "shell", "cron"):
         return _well_known_hosts(host.words_in(task, *PROGRAM_KEYS[module]))
@@ -148,7 +151,8 @@ def _notified_by(host: Host, task: Task) -> Sequence[str]:
 
 
 def _well_known_hosts(text: str) -> list[str]:
-    return [name for name in _URL_HOST.findall(text.lower()) if kind_of(name) is HostKind.NOTIFICATIONS]
+    calls = "\n".join(line for line in text.lower().splitlines() if not _RUNS_DOWNLOAD.search(line))
+    return [name for name in _URL_HOST.findall(calls) if kind_of(name) is HostKind.NOTIFICATIONS]
 
 
 def _templates(host: Host) -> Iterator[str]:
