@@ -13,6 +13,7 @@ import fcntl
 import os
 import stat
 import struct
+import time
 from pathlib import Path
 from typing import Optional
 
@@ -23,8 +24,9 @@ from .disk_limit import DiskLimit, disk_limit
 
 # A large value means few inodes: enough for a node, and a fault can use them all up within a second.
 BYTES_PER_INODE = 131072
-# Seconds for the kernel to release a disk whose last user was killed.
 RELEASE_S = 20.0
+"""How long another process, or the kernel, may keep a node's disk in use."""
+AGAIN_S = 0.2
 # ioctl that stops ext4 at once, as in xfstests: data in memory no longer reaches the disk.
 EXT4_IOC_SHUTDOWN, NO_LOG_FLUSH = 0x8004587D, struct.pack("I", 2)
 
@@ -135,8 +137,16 @@ def unmount(paths: NodePaths) -> None:
 
 
 def unmount_point(point: Path) -> None:
-    """Unmount a node's disk or root; raises LabError, which names the processes that use it."""
-    try:
-        run(["umount", str(point)])
-    except LabError as error:
-        raise with_holders(error, [point]) from None
+    """Unmount a node's disk or root; raises LabError, which names the processes that use it.
+
+    A process that only walks through the files, such as `find /` or a backup, is waited for.
+    """
+    deadline_s = time.monotonic() + RELEASE_S
+    while True:
+        try:
+            run(["umount", str(point)])
+            return
+        except LabError as error:
+            if time.monotonic() >= deadline_s or not os.path.ismount(point):
+                raise with_holders(error, [point]) from None
+        time.sleep(AGAIN_S)

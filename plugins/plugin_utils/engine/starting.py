@@ -18,6 +18,7 @@ from .admission import BEFORE_THE_START
 from .answers import Answer, problem_of
 from .hosts import Host, Hosts, Provider
 from .run import Run
+from .settled import may_end_crash
 from .user import User
 
 # Seconds from arming to the start instant, which also cover the error of the clocks; to the first fault,
@@ -84,7 +85,7 @@ def stage(run: Run, host: Host) -> Answer:
         program["checks"]["test_commands"] = state.test_commands
     if state.episode:
         program = as_episode(program, run.plan, run.earlier)
-    if state.heal_from_s is not None:
+    if state.heal_from_s is not None or (state.episode and may_end_crash(run.plan)):
         program = with_held_fault(program, run.plan)
     if host.name in state.synced_at_reset and not state.test_commands:  # a `first_` one may write files
         program["synced_at_reset"] = True

@@ -83,13 +83,24 @@ def await_whole(run: Run, hosts: Hosts, user: User) -> None:
         maps.after = cartographer.sockets(seconds)
         if _have_stopped_units_come_up(run, hosts, maps.after):
             maps.after = cartographer.sockets(seconds)
-        if run.now_s() - from_s >= patience_s(plan, maps, maps.after):
+        wait_s = patience_s(plan, maps, maps.after)
+        if state.asked_again:
+            wait_s = second_patience_s(plan, wait_s, from_s)
+        if run.now_s() - from_s >= wait_s:
             break
         if user.interrupted():
             return
         time.sleep(AGAIN_S)
     maps.waited_s = round(max(run.now_s() - plan.duration_s, 0.0), 1)
     maps.write(run.folder)
+
+
+def second_patience_s(plan: Plan, first_s: float, from_s: float) -> float:
+    """Return how long a second wait lasts that begins at some time. Pure.
+
+    A replica's timer has gone on while the other labs finished their runs, so that time counts.
+    """
+    return min(first_s, max(plan.recovery_wait_s, plan.duration_s + 2 * first_s - from_s))
 
 
 def _have_stopped_units_come_up(run: Run, hosts: Hosts, site_map: SiteMap) -> bool:

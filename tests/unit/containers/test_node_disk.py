@@ -9,6 +9,7 @@ import shutil
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.containers import disk, node
 from ansible_collections.foundation.testbed.plugins.module_utils.lab import cgroup
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 
 
@@ -31,6 +32,29 @@ def test_a_disk_is_made_once_and_takes_no_room_before_it_is_used(tmp_path):
     assert made.st_blocks * 512 < 8 * 2**20
     disk.make(paths, 512 * 2**20)
     assert paths.disk_image.stat() == made
+
+
+@pytest.mark.parametrize(("busy_tries", "is_unmounted"), [(2, True), (10**6, False)])
+def test_an_unmount_waits_for_a_process_that_walks_through_the_files_but_not_for_ever(
+    tmp_path, monkeypatch, busy_tries, is_unmounted
+):
+    tries = []
+
+    def umount(command):
+        tries.append(command)
+        if len(tries) <= busy_tries:
+            raise LabError("target is busy")
+
+    monkeypatch.setattr(disk, "run", umount)
+    monkeypatch.setattr(disk.os.path, "ismount", lambda _path: True)
+    monkeypatch.setattr(disk, "AGAIN_S", 0.001)
+    if is_unmounted:
+        disk.unmount_point(tmp_path)
+        assert len(tries) == busy_tries + 1
+    else:
+        monkeypatch.setattr(disk, "RELEASE_S", 0.01)
+        with pytest.raises(LabError, match="target is busy"):
+            disk.unmount_point(tmp_path)
 
 
 def test_another_size_is_another_node():

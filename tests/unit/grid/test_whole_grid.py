@@ -88,6 +88,26 @@ def test_an_outage_that_begins_just_before_the_heal_is_measured_by_holding_the_f
     assert grid.summary.verdict == "fail"
 
 
+@pytest.mark.parametrize(
+    ("outage_s", "faults_s", "words"),
+    [
+        (0.0, [8, 24], "0 s"),
+        (12.0, [8, 24, 24], "outage 12.0 s ✗"),
+        (50.0, [8, 24, 120], "outage 50.0 s ✗"),
+    ],
+)
+def test_a_brief_outage_at_the_heal_gets_a_long_fault_only_if_it_lasts(outage_s, faults_s, words):
+    def touches_heal(said, job):
+        if "paused" not in said or job.about.plan.faults[-1].for_ms > 8000:
+            return {}
+        outage = Outage(from_s=8.8, to_s=9.5, proved_s=0.7, during=["paused-1"], until_heal=True)
+        return {"void": "undecided", "failures": {}, "cost": FaultCost(during=outage)}
+
+    grid = Simulation(space_of(only=PAUSED), when_paused(outage_s), touches_heal)
+    assert [job.about.plan.faults[-1].for_ms / 1000 for job in grid.runs("paused")][:3] == faults_s
+    assert grid_tables.cell_words(grid.cell(*PAUSED)) == words
+
+
 def test_two_holders_that_last_until_the_heal_are_confirmed_with_a_longer_fault():
     def two_holders(said, job):
         if "crashed" not in said:

@@ -9,16 +9,20 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.settled 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.wholeness import (
     LEAST_WAIT_S,
     patience_s,
+    second_patience_s,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.evidence import RunEvidence
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.excuses import starvation
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import (
     dependents,
     roles,
     whole_again,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Symptom
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.site_map import RunMaps
 from ansible_collections.foundation.testbed.tests.support.applications import plan_for
+from ansible_collections.foundation.testbed.tests.support.machine_load import STARVED, readings
 from ansible_collections.foundation.testbed.tests.support.simulated_site import site
 from ansible_collections.foundation.testbed.tests.support.site_maps import link, listener, site_map
 
@@ -110,6 +114,28 @@ def test_a_site_has_settled_only_if_it_is_whole_and_nothing_has_moved():
     assert not has_settled(plan, maps, map_of(plan, listeners=[]))
     assert not has_settled(plan, maps, map_of(plan, [link("web1/nginx", "web2/nginx")]))
     assert not has_settled(plan, maps, map_of(plan, holders={"10.1.0.100": ["lb2"]}))
+
+
+def test_a_second_wait_counts_the_time_since_the_first_but_is_never_shorter_than_the_recovery_wait():
+    plan = plan_with()
+    waits_s = [second_patience_s(plan, LEAST_WAIT_S, from_s) for from_s in (85, 125, 300)]
+    assert waits_s == [LEAST_WAIT_S, 35, 9]
+
+
+@pytest.mark.parametrize(("was_asked_again", "is_excused"), [(False, True), (True, False)])
+def test_starvation_excuses_a_missing_link_only_until_its_second_wait_but_always_a_timeout(
+    was_asked_again, is_excused
+):
+    plan = plan_with()
+    cpu = readings(plan.hosts, *STARVED)
+    records = RunRecords(plan, cpu=[*cpu, *(reading | {"asked_again": True} for reading in cpu)])
+    if was_asked_again:
+        records.run["asked_again"] = {"at_s": 90, "reason": ""}
+    covered = {
+        symptom for excuse in starvation.excuses(RunEvidence(plan, records)) for symptom in excuse.covers
+    }
+    assert (Symptom.NOT_RECOVERED in covered) == is_excused
+    assert {Symptom.SLOW, Symptom.STAYS_DOWN} <= covered
 
 
 def test_a_fault_that_has_missed_the_active_host_decides_nothing():

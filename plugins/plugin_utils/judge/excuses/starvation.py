@@ -60,13 +60,16 @@ def excuses(evidence: RunEvidence) -> Iterator[Excuse]:
     """Yield that others kept the lab waiting during a failure.
 
     Excuses: **A [starved machine](criteria.md#a-starved-machine)** makes the failure `unknown`. It excuses no
-    unit that nothing will start, and one that exits only if systemd has timed it out.
+    unit that nothing will start, and one that exits only if systemd has timed it out. After a second wait, it
+    no longer excuses a site that has not recovered.
     """
     if not evidence.plan.excuse_starvation:
         return
     waiting = evidence.waiting
     for cause in _by_waiting(evidence, waiting) if waiting else _by_shares(evidence):
         for symptom in cause.covers:
+            if symptom == Symptom.NOT_RECOVERED and _has_had_enough_time(evidence):
+                continue
             nodes = _excusable_nodes(symptom, evidence)
             yield Excuse(
                 name=STARVED_MACHINE,
@@ -79,6 +82,12 @@ def excuses(evidence: RunEvidence) -> Iterator[Excuse]:
                 verdict="unknown",
                 doubt=cause.doubt,
             )
+
+
+def _has_had_enough_time(evidence: RunEvidence) -> bool:
+    """Return whether a site has had two waits. A steady state may limit durations, so is left out."""
+    plan = evidence.plan
+    return bool(evidence.asked_again and plan.site.groups and not plan.steady_state)
 
 
 def _excusable_nodes(symptom: Symptom, evidence: RunEvidence) -> list[str]:

@@ -21,6 +21,10 @@ from .repeats import LONGEST_FAULT_MS, CellRun, needed_stretch, run_of, suspecte
 
 LEAST_EXTENSION_MS = 7000
 """An extended fault outlasts the usual heal by so much, as its outage may begin just before that."""
+BRIEF_S = 1.0
+"""An outage that the heal has cut short within this time may be a passing one."""
+BRIEF_FACTOR = 3
+"""The repeat of such an outage has a fault of so many times the usual length."""
 CLEAR_FACTOR = 2
 """An outage of so many times the usual fault is excused only on a severely starved machine."""
 NEAR_SHARE = 0.5
@@ -48,8 +52,8 @@ def next_measuring_run(cell: GridCell, progress: CellProgress, space: Space) -> 
 
 def _next_plan(cell: GridCell, usual: FaultPlan, progress: CellProgress, space: Space) -> FaultPlan | None:
     # This comes before the repeat of a starved run, as waiting explains far less of a long outage.
-    if _needs_extension(cell, usual, progress, space):
-        return _extended(usual, space)
+    if longer := _longer_plan(cell, usual, progress, space):
+        return longer
     if progress.is_open and _had_two_holders_until_heal(progress):
         return plan_of(cell, space, max(needed_stretch(progress, usual), CLEAR_FACTOR))
     if suspected := suspected_plan(progress):
@@ -67,13 +71,26 @@ def _awaits_takeover(cell: GridCell, space: Space) -> bool:
     return space.profile.may_extend_faults and cell.column.awaits_takeover(cell, space)
 
 
-def _needs_extension(cell: GridCell, usual: FaultPlan, progress: CellProgress, space: Space) -> bool:
-    """Return whether an outage of a cell has reached the heal, and no run has measured it in full yet."""
+def _longer_plan(cell: GridCell, usual: FaultPlan, progress: CellProgress, space: Space) -> FaultPlan | None:
+    """Return a plan with a longer fault, if an outage has reached the heal and no run has measured it yet."""
     if not _may_extend(cell, usual, space):
-        return False
+        return None
     if any(_is_extended(episode.plan, usual, space) for episode in progress.judged):
-        return False
-    return any(map(_has_reached_heal, [*progress.judged, *progress.void]))
+        return None
+    cut_short = [episode for episode in (*progress.judged, *progress.void) if _has_reached_heal(episode)]
+    if not cut_short:
+        return None
+    if len(cut_short) > 1 or not _was_brief(cut_short[0]):
+        return _extended(usual, space)
+    longer = _extended(usual, space, BRIEF_FACTOR * usual.faults[-1].for_ms)
+    return None if any(episode.plan == longer for episode in progress.judged) else longer
+
+
+def _was_brief(episode: Episode) -> bool:
+    """Return whether the outage that has reached the heal had only just begun."""
+    site = episode.outcome.site
+    outage = site.cost.during if site.cost else None
+    return bool(outage and outage.length_s < BRIEF_S and not site.was_still_stopping)
 
 
 def _may_extend(cell: GridCell, usual: FaultPlan, space: Space) -> bool:
