@@ -1,48 +1,59 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Time the grid of the example site with its four mistakes, beside a search of bd8f4e64 for the same cells.
+"""Time the grid of the example site with its four mistakes, beside that of release 0.28.4.
 
-The environment may set ONLY to some of: present, alone (the outages in one lab), busy (beside four busy
-loops), and earlier.
+The CPU time is that of the whole machine, so run nothing else. The environment may set ONLY to some of:
+present, alone (the outages in one lab), earlier, and busy (the corrected site beside four busy loops).
 """
 
 from __future__ import annotations
 
 import contextlib
-import json
 import os
-import signal
 import subprocess
 import sys
 import tempfile
 import time
 from collections.abc import Iterator
 from pathlib import Path
+from typing import NamedTuple
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.words import took
 from ansible_collections.foundation.testbed.tests.bench.overhead import ROOT, check_out_earlier
 from ansible_collections.foundation.testbed.tests.support.busy_loops import busy_loops
+from ansible_collections.foundation.testbed.tests.support.cpu_time import machine_cpu_s
 from ansible_collections.foundation.testbed.tests.support.example_site import (
     FOUR_MISTAKES,
     causes_in,
     write_twin,
 )
 
-EARLIER = "bd8f4e64"
+EARLIER = "3afe77ac"
 SYSTEM = "gridbench"
-PARTS = ("present", "alone", "busy", "earlier")
+PARTS = ("present", "alone", "earlier", "busy")
 FAILOVERS = "lb,web,crashed,paused,cut off"
 """The cells whose outages are compared with those of one lab."""
 VERDICTS = (0, 10, 11)
+LOOK_S = 3.0
+
+
+class Grid(NamedTuple):
+    """A finished grid, and what it has taken."""
+
+    summary: Summary
+    wall_s: float
+    cpu_s: float
+    mistakes_s: float | None
+    """When it had seen all four mistakes."""
 
 
 class Twin:
     """The example's twin in a `folder`, under the testbed of a `checkout`."""
 
-    def __init__(self, checkout: Path, folder: Path):
-        self.folder = write_twin(folder, SYSTEM, "10.92.90.0/24", has_mistakes=True)
+    def __init__(self, checkout: Path, folder: Path, has_mistakes: bool = True):
+        self.folder = write_twin(folder, SYSTEM, "10.92.90.0/24", has_mistakes, checkout)
         collections = str(checkout / ".collections")
         self._environment = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": collections, "PYTHONPATH": collections}
 
@@ -59,58 +70,61 @@ class Twin:
                 start_new_session=True,
             )
 
-    def call(self, *arguments: str, allowed: tuple[int, ...] = (0,)) -> float:
-        """Run a command, and return its seconds."""
-        began_s = time.monotonic()
-        if (status := self.start(*arguments).wait()) not in allowed:
-            output = (self.folder / "bench.log").read_text(encoding="utf-8")
-            raise SystemExit(f"{arguments[0]}: exit status {status}\n{output[-2000:]}")
-        return time.monotonic() - began_s
+    def call(self, name: str) -> None:
+        """Run a command that must succeed."""
+        self._require_status(name, self.start(name).wait(), (0,))
 
     @contextlib.contextmanager
-    def running(self) -> Iterator[None]:
+    def running(self) -> Iterator[Twin]:
         """Keep the twin up."""
         try:
             self.call("up")
-            yield
+            yield self
         finally:
             self.call("down")
 
-    def grid(self, label: str, *arguments: str) -> Summary:
+    def grid(self, label: str, *arguments: str) -> Grid:
         """Run and report a grid."""
-        seconds = self.call("grid", *arguments, allowed=VERDICTS)
-        summary = Summary.read(max(self.folder.glob("runs/*-grid-*")))
-        report(label, seconds, summary)
-        return summary
-
-    def search_until_grid_is_full(self) -> None:
-        """Run and report a search, up to the last cell and repeat of its grid."""
+        earlier = set(self.folder.glob("runs/*-grid-*"))
         began_s = time.monotonic()
-        search = self.start("search", SYSTEM, "--budget", "2h")
-        while search.poll() is None and not self._is_past_its_grid():
-            time.sleep(2)
-        seconds = time.monotonic() - began_s
-        os.killpg(search.pid, signal.SIGINT)
-        search.wait()
-        report(EARLIER, seconds, Summary.read(max(self.folder.glob("runs/*-search-*"))))
+        cpu_before_s = machine_cpu_s()
+        process = self.start("grid", *arguments)
+        mistakes_s = None
+        while process.poll() is None:
+            if mistakes_s is None and self._shows_all_mistakes(earlier):
+                mistakes_s = time.monotonic() - began_s
+            time.sleep(LOOK_S)
+        self._require_status("grid", process.returncode, VERDICTS)
+        summary = Summary.read(max(self.folder.glob("runs/*-grid-*")))
+        grid = Grid(summary, time.monotonic() - began_s, machine_cpu_s() - cpu_before_s, mistakes_s)
+        report(label, grid)
+        return grid
 
-    def _is_past_its_grid(self) -> bool:
-        """Return whether a stage that comes after the grid has had an episode."""
-        for path in self.folder.glob("runs/*-search-*/episodes.jsonl"):
-            lines = path.read_text(encoding="utf-8").split("\n")[:-1]
-            if {json.loads(line)["purpose"] for line in lines} - {"measure", "cell", "recheck"}:
-                return True
+    def _shows_all_mistakes(self, earlier: set[Path]) -> bool:
+        """Return whether the running grid has a finding for each mistake, repeated or not."""
+        for path in self.folder.glob("runs/*-grid-*/campaign.json"):
+            if path.parent not in earlier:
+                findings = Summary.read(path.parent).findings
+                return {(one.kind, *one.cause[0]) for one in findings if one.cause} >= FOUR_MISTAKES
         return False
 
+    def _require_status(self, name: str, status: int, allowed: tuple[int, ...]) -> None:
+        if status not in allowed:
+            output = (self.folder / "bench.log").read_text(encoding="utf-8")
+            raise SystemExit(f"{name}: exit status {status}\n{output[-2000:]}")
 
-def report(label: str, seconds: float, summary: Summary) -> None:
-    """Print the time, the cells and the findings of a campaign."""
-    cells = [cell for cell in summary.grid.possible if cell.table != "calls"]
+
+def report(label: str, grid: Grid) -> None:
+    """Print the times, the cells and the findings of a grid."""
+    summary = grid.summary
+    cells = summary.grid.possible
     answered = [cell for cell in cells if cell not in summary.grid.unanswered]
     mistakes = len(FOUR_MISTAKES & causes_in(summary))
+    seen = f", all seen after {took(grid.mistakes_s)}" if grid.mistakes_s else ""
     print(
-        f"grid, {label}: {took(seconds)}; {len(answered)} of {len(cells)} cells answered, in "
-        f"{summary.totals.episodes} runs; {len(summary.findings)} findings, {mistakes} mistakes confirmed",
+        f"grid, {label}: {summary.verdict} in {took(grid.wall_s)} and {grid.cpu_s:.0f} s of CPU time; "
+        f"{len(answered)} of {len(cells)} cells answered, in {summary.totals.episodes} runs; "
+        f"{len(summary.findings)} findings, {mistakes} mistakes confirmed{seen}",
         flush=True,
     )
 
@@ -124,18 +138,21 @@ def compare(together: Summary, alone: Summary) -> None:
 
 def main() -> None:
     """Measure the parts that the environment asks for."""
-    parts = os.environ.get("ONLY", " ".join(PARTS)).replace(",", " ").split()
+    parts = set(os.environ.get("ONLY", " ".join(PARTS)).replace(",", " ").split())
+    present = None
     with tempfile.TemporaryDirectory() as work:
-        if set(parts) - {"earlier"}:
-            twin = Twin(ROOT, Path(work, "present"))
-            with twin.running():
-                together = twin.grid("this release") if {"present", "alone"} & set(parts) else None
-                if together and "alone" in parts:
-                    compare(together, twin.grid("one lab", "--labs", "1", "--only", FAILOVERS))
-                if "busy" in parts:
-                    with busy_loops(4):
-                        twin.grid("beside four busy loops")
+        if parts & {"present", "alone"}:
+            with Twin(ROOT, Path(work, "present")).running() as twin:
+                present = twin.grid("this release")
+                if "alone" in parts:
+                    compare(present.summary, twin.grid("one lab", "--labs", "1", "--only", FAILOVERS).summary)
         if "earlier" in parts:
-            twin = Twin(check_out_earlier(Path(work), EARLIER), Path(work, "site"))
-            with twin.running():
-                twin.search_until_grid_is_full()
+            with Twin(check_out_earlier(Path(work), EARLIER), Path(work, "earlier")).running() as twin:
+                earlier = twin.grid(EARLIER)
+            if present:
+                cpu = present.cpu_s / earlier.cpu_s
+                wall = present.wall_s / earlier.wall_s
+                print(f"grid, this release / {EARLIER}: CPU time {cpu:.2f}, wall time {wall:.2f}", flush=True)
+        if "busy" in parts:
+            with Twin(ROOT, Path(work, "corrected"), has_mistakes=False).running() as twin, busy_loops(4):
+                twin.grid("corrected, beside four busy loops")

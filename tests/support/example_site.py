@@ -22,12 +22,12 @@ FOUR_MISTAKES = {
 }
 
 
-def write_twin(folder, name, subnet, has_mistakes):
+def write_twin(folder, name, subnet, has_mistakes, checkout=ROOT):
     """Copy the example into a new folder, and describe its twin; returns the folder.
 
     Without a subnet, the lab keeps the id and the subnet that `testbed new` has chosen.
     """
-    shutil.copytree(ROOT / "examples/site", folder)
+    shutil.copytree(checkout / "examples/site", folder)
     new = [
         sys.executable,
         "-m",
@@ -42,7 +42,7 @@ def write_twin(folder, name, subnet, has_mistakes):
     subprocess.run(
         [*new, *(["--", "-e", "@mistakes.yml"] if has_mistakes else [])],
         cwd=folder,
-        env={**os.environ, "PYTHONPATH": str(ROOT / ".collections")},
+        env={**os.environ, "PYTHONPATH": str(checkout / ".collections")},
         stdout=subprocess.DEVNULL,
         check=True,
     )

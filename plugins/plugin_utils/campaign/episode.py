@@ -166,6 +166,7 @@ class Lab:
         if job.remedy and not self.is_copy:
             raise LabUnusable("A fix is tried only in a copy.", ExitStatus.TESTBED_FAILED)
         self.on_use()
+        began_s = time.monotonic()
         self._site_map = job.site_map
         self.state = self.state.model_copy(update=job.options.model_dump())
         if self.guard and (objection := self.guard.objection()):
@@ -178,7 +179,7 @@ class Lab:
             if self.twin.is_only_restored and self._was_not_ready():  # the playbooks may still repair it
                 self.twin.distrust(outcome.reason)
                 outcome, folder = self._run(job)
-            self.twin.complete(outcome)
+            self.twin.complete(outcome, time.monotonic() - began_s)
         return outcome, folder
 
     def _boot(self, twin: TwinReset, job: Job) -> tuple[Outcome, Path]:
@@ -310,6 +311,14 @@ class Lab:
         run_folder.remove_parts(run.folder)
         return after_second_wait(first, second), run.folder
 
+    def switch_off(self) -> None:
+        """End the hosts of a twin's copy until its next episode; raises LabUnusable."""
+        try:
+            if self.twin and self.twin.switch_off():
+                self._chain = None
+        except (LabError, OSError) as error:
+            raise LabUnusable(self._not_restored(error), ExitStatus.TESTBED_FAILED) from None
+
     def restore(self) -> None:
         """Leave the system as `testbed up` would: without the options and the damage of the last episode."""
         if self._last:
@@ -338,8 +347,9 @@ class Lab:
     def _reset(self, run: Run, erase: bool = True) -> list[str]:
         """Make sure that no host is taken, and `erase` the data; returns the problems."""
         previous, self._last = self._last.name if self._last else None, run
+        is_off = self.twin is not None and self.twin.is_off
         try:
-            problems = reset(run, self.hosts, self.reset_steps if erase else (), previous)
+            problems = [] if is_off else reset(run, self.hosts, self.reset_steps if erase else (), previous)
         except Taken as error:
             self._last = None
             raise LabUnusable(str(error)) from None

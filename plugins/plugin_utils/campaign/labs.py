@@ -53,21 +53,32 @@ class _Slot:
     broken: int = 0
     hung: tuple[Outcome, Path | None] | None = None
     """The result of its job, while the system waits to be asked again, and while it is asked."""
-    is_asking: bool = False
+    is_quiet: bool = False
+    """Whether its lab has answered the last call, so that nothing runs in it."""
+    is_off: bool = False
+    """Whether its lab was switched off since its last job."""
     has_company: bool = False
     """Whether another lab has been busy during its job."""
     needs_reset: bool = False
     """Whether its next job will probably follow a reset anyway. The lab itself decides that."""
+    is_used: bool = False
+    """Whether its lab has had a job."""
 
-    @property
-    def is_quiet(self) -> bool:
-        """Whether its lab exists, and nothing runs in it."""
-        return self.is_ready and not self.is_asking and (self.job is None or self.hung is not None)
+    def call(self, method: str, *arguments: object) -> None:
+        self.is_quiet = False
+        self.process.call(method, *arguments)
 
     def start(self, job: Job) -> None:
         self.job = job
         self.has_company = False
-        self.process.call("run", replace(job, about=None))
+        self.is_off = False
+        self.is_used = True
+        self.call("run", replace(job, about=None))
+
+    def switch_off(self) -> None:
+        self.is_off = True
+        self.needs_reset = True
+        self.call("switch_off")
 
 
 class Labs:
@@ -76,7 +87,7 @@ class Labs:
     Lab 1 is the user's own cluster, and the `room` decides how many copies work beside it. A copy that
     breaks is replaced, and the copies go on if a later deployment fails in lab 1. If a system hangs, no
     further job starts. Once all labs are quiet, that system is asked again, before any reset. A job that runs
-    alone waits in the same way.
+    alone waits in the same way. The idle copies are switched off first, as a site may spin after its fault.
     """
 
     def __init__(
@@ -120,6 +131,7 @@ class Labs:
         """Open lab 1, and return why it cannot apply the faults of a sample; raises LabUnusable."""
         slot = self._start(1, samples)
         slot.is_ready = True
+        slot.is_quiet = True
         try:
             return dict(slot.process.result())
         except LabCrashed as error:
@@ -167,6 +179,7 @@ class Labs:
         self._first_lab_error = error
         self._idle_labs = 1
         self._slots[1].job = None
+        self._slots[1].is_quiet = True
 
     def _give_up(self, number: int, error: LabUnusable, work: Work) -> None:
         """Close a copy. One that has worked is replaced; its job is left for the work to offer again."""
@@ -198,6 +211,7 @@ class Labs:
         for slot in sorted(working, key=lambda slot: slot.needs_reset):
             if (
                 slot.job is None
+                and slot.is_quiet
                 and not self._is_paused()
                 and (job := work.next_job(self._running(), slot.needs_reset))
             ):
@@ -205,18 +219,24 @@ class Labs:
                     self._waiting = job
                 else:
                     slot.start(job)
+        self._switch_off_idle_copies()
         busy = [slot for slot in self._slots.values() if not slot.is_quiet]
         for slot in busy:
             slot.has_company |= len(busy) > 1
         if busy:
             return
         if self._is_resting():
-            slot = next(slot for slot in self._slots.values() if slot.hung)
-            slot.is_asking = True
-            slot.process.call("ask_again")
+            next(slot for slot in self._slots.values() if slot.hung).call("ask_again")
         elif self._waiting:
             working[0].start(self._waiting)
             self._waiting = None
+
+    def _switch_off_idle_copies(self) -> None:
+        """Switch off the copies that will be reset anyway, or all if another lab needs the machine."""
+        for number, slot in self._slots.items():
+            is_idle = slot.is_quiet and slot.is_used and slot.job is None and not slot.is_off
+            if number > 1 and is_idle and (slot.needs_reset or self._is_paused()):
+                slot.switch_off()
 
     @staticmethod
     def _record_open_hang(slot: _Slot, work: Work) -> None:
@@ -249,6 +269,7 @@ class Labs:
         try:
             result = slot.process.result()
             slot.is_ready = True
+            slot.is_quiet = True
         except LabCrashed as error:
             if not slot.is_ready:
                 raise LabUnusable(str(error), ExitStatus.TESTBED_FAILED) from None
@@ -260,7 +281,6 @@ class Labs:
             return
         job = slot.job
         slot.job = slot.hung = None
-        slot.is_asking = False
         if job:
             (outcome, records), slot = result, self._slots[number]
             work.record(job, outcome, records)

@@ -12,7 +12,7 @@ import time
 from collections import deque
 from collections.abc import Iterable
 from pathlib import Path
-from statistics import median
+from statistics import mean, median
 from typing import Protocol
 
 from ...module_utils.linux.cpu_time import machine_cpu
@@ -34,6 +34,8 @@ TWINS_SHARE = 0.75
 WORK_PER_COPY_S = 45.0
 """A copy that boots from the deployed disks pays if there is so much work for it."""
 RECENT_EPISODES = 30
+MOST_WAITING_LABS = 0.5
+"""Once the labs together lose so many labs' time by waiting, a further one would only make them wait more."""
 
 
 class Room(Protocol):
@@ -80,10 +82,13 @@ class IdleRoom:
 class TwinRoom:
     """Runs as many copies of a twin as its measured CPU time allows, and fewer while episodes are starved.
 
-    The machine's idle time says little, as labs go before most other work. No copy is made before the first
-    episode has ended, which may deploy the twin again; but a campaign that `boots_at_once` has one copy for
-    that boot. No further copy comes before some boot or reset has ended. If it has failed, the playbooks
-    deploy the copies, and there are only `most_deployed`. A number that the user has given stays. Pure.
+    The machine's idle time says little, as labs go before most other work. So a copy is added only while the
+    present labs hardly wait, for a CPU or for their turn at a reset.
+
+    No copy is made before the first episode has ended, which may deploy the twin again; but a campaign that
+    `boots_at_once` has one copy for that boot. No further copy comes before some boot or reset has ended. If
+    it has failed, the playbooks deploy the copies, and there are only `most_deployed`. A number that the user
+    has given stays. Pure.
     """
 
     def __init__(self, most: int, most_deployed: int, is_given: bool, boots_at_once: bool = False):
@@ -93,6 +98,7 @@ class TwinRoom:
         self._awaits_boot = boots_at_once
         self._at_first = 2 if boots_at_once else 1
         self._shares = deque[float](maxlen=RECENT_EPISODES)
+        self._waits: list[float] = []
         self._limit = most
         self._calm_episodes = 0
 
@@ -103,7 +109,7 @@ class TwinRoom:
         if self._is_given:
             return self.most
         # Copies boot in the same turns as resets, so a queue of them would hold up the labs that work.
-        most_now = existing + 1 if is_steady else existing
+        most_now = existing + 1 if is_steady and not self._is_crowded(existing) else existing
         return min(self._carried, most_now, max(existing, math.ceil(left_s / WORK_PER_COPY_S)))
 
     def note(self, outcome: Outcome) -> None:
@@ -117,6 +123,7 @@ class TwinRoom:
         if site.boot:  # it has had no load, so it says nothing about the machine
             return
         self._shares.append(outcome.machine.lab_share)
+        self._waits.append(outcome.machine.waited)
         if outcome.machine.starvation:
             self._limit = max(self._carried - 1, 1)
             self._calm_episodes = 0
@@ -125,6 +132,10 @@ class TwinRoom:
         if self._calm_episodes >= 2 * self._limit:
             self._limit += 1
             self._calm_episodes = 0
+
+    def _is_crowded(self, labs: int) -> bool:
+        """Return whether so many labs have waited too much in their latest round of episodes."""
+        return labs * mean(self._waits[-labs:]) >= MOST_WAITING_LABS
 
     @property
     def _carried(self) -> int:

@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Callable, Mapping
+import time
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Any, Protocol
@@ -28,8 +29,8 @@ class DeployedSite(Protocol):
     def is_current(self) -> bool:
         """Return whether the deployed state is that of the present repository."""
 
-    def switch_off(self) -> None:
-        """End the hosts, if they can boot from their deployed disks. Raises LabError or OSError."""
+    def switch_off(self) -> bool:
+        """End the hosts, and return whether they can boot from their deployed disks; else they stay on."""
 
     def boot(self) -> str:
         """Boot from the deployed disks; returns why there are none. Raises LabError or OSError."""
@@ -127,6 +128,9 @@ class TwinReset:
         """Set for a copy that the playbooks have created, and for an untouched twin; it needs no reset."""
         self.is_copy = False
         """Set for a lab that is removed afterwards, so that an interrupt may leave it switched off."""
+        self.is_off = False
+        """Whether the hosts are switched off until their next boot."""
+        self._queued_s = 0.0
 
     def reset(self, system: str, options: Mapping[str, Any]) -> list[str]:
         """Bring the site back, with these role variables if it is deployed again; returns the problems.
@@ -141,7 +145,7 @@ class TwinReset:
         self.is_only_restored = not reason
         if not reason:
             return []
-        with taking_turn(self._folder, self._interrupted), self._yielding():
+        with self._turn():
             if self._interrupted():
                 return [INTERRUPTED]
             self.why_redeployed = printable(f"{reason.removesuffix('.')}.", LONGEST_SENTENCE)
@@ -159,7 +163,7 @@ class TwinReset:
         if problem := self._boot() or (change() if change else ""):
             return problem
         if change:
-            with taking_turn(self._folder, self._interrupted), self._yielding():
+            with self._turn():
                 self._site.reboot()
         lacks = self._site.await_unaided(self._interrupted)
         self.has_just_booted = change is None
@@ -173,15 +177,34 @@ class TwinReset:
             return False
         return not (self._boot() or self._await_boot())
 
+    def switch_off(self) -> bool:
+        """End the hosts of a copy that a boot will reset; returns whether they are off.
+
+        Raises LabError or OSError.
+        """
+        if self.is_copy and not (self.is_off or self.has_just_booted):
+            self.is_off = self._site.switch_off()
+        return self.is_off
+
+    @contextlib.contextmanager
+    def _turn(self) -> Iterator[bool]:
+        """Wait for a turn, and yield whether it came before an interrupt."""
+        began_s = time.monotonic()
+        with taking_turn(self._folder, self._interrupted) as has_turn, self._yielding():
+            self._queued_s += time.monotonic() - began_s
+            yield has_turn
+
     def _boot(self) -> str:
         self._was_watched = False
         if self.has_just_booted:
             self.has_just_booted = False
             return ""
-        if self.is_copy:  # hosts that wait for their turn would cost as much CPU time as working ones
-            self._site.switch_off()
-        with taking_turn(self._folder, self._interrupted) as has_turn, self._yielding():
-            return self._site.boot() if has_turn else INTERRUPTED
+        self.switch_off()  # hosts that wait for their turn would cost as much CPU time as working ones
+        with self._turn() as has_turn:
+            if not has_turn:
+                return INTERRUPTED
+            self.is_off = False
+            return self._site.boot()
 
     def _await_boot(self) -> str:
         """Return why a site that has booted needs its playbooks; empty if it does not."""
@@ -212,8 +235,12 @@ class TwinReset:
         """Let the next reset run the playbooks, as the restored site has refused an episode."""
         self._doubt = f"the restored site is not ready: {refusal}"
 
-    def complete(self, outcome: Outcome) -> None:
-        """Add what the resets have shown to the outcome of the episode that has just ended."""
+    def complete(self, outcome: Outcome, took_s: float) -> None:
+        """Add what the resets have shown to the outcome of an episode that has just ended after `took_s`."""
+        if self._queued_s:
+            queued = min(self._queued_s / took_s, 1.0)
+            outcome.machine.waited = queued + (1 - queued) * outcome.machine.waited
+        self._queued_s = 0.0
         if self.why_redeployed:
             outcome.remarks[REDEPLOYED] = self.why_redeployed
         outcome.site.cold_start = self._cold_start

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from pydantic import BaseModel, ConfigDict
+from pydantic import BaseModel, ConfigDict, Field
 
 from ..diagnosis.diagnosis import Diagnosis
 from ..records.detection import Detection
@@ -133,6 +133,11 @@ class MachineFacts(_Record):
     """The share of the machine's CPU time that was in use."""
     lab_share: float = 0.0
     """The share of the machine's CPU time that the episode's own lab has used."""
+    waited: float = Field(default=0.0, exclude=True)
+    """The share of the episode for which its lab waited for others: for a CPU, or for its turn at a reset.
+
+    It only decides the number of labs, so it is not stored.
+    """
     starvation: str = ""
     """If the machine could not carry the lab, a sentence on that."""
     was_asked_again: bool = False

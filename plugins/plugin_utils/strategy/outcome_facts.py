@@ -68,6 +68,7 @@ def machine_facts(results: Results, records: RunRecords) -> MachineFacts:
     if machine := results.machine:
         facts.busy = round(1 - machine.idle, 2)
         facts.lab_share = machine.lab
+        facts.waited = machine.waited or 0.0
         if cannot_carry(machine):
             facts.starvation = starvation_words(machine)
     return facts

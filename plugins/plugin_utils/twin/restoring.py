@@ -128,10 +128,12 @@ class Restorer:
         held = {address for survey in surveys.values() for address in survey.addresses}
         return [address for address in self.floating_addresses if address in held]
 
-    def switch_off(self) -> None:
-        """End the hosts, if they can boot from their copies. Raises LabError or OSError."""
-        if self.disks and not self._obstacle(DeployedState.read(self.folder)):
-            self.disks.switch_off()
+    def switch_off(self) -> bool:
+        """End the hosts if they can boot from their copies, and say whether. Raises LabError or OSError."""
+        if not self.disks or self._obstacle(DeployedState.read(self.folder)):
+            return False
+        self.disks.switch_off()
+        return True
 
     def boot(self) -> str:
         """Boot the hosts from their copies; returns why there are none. Raises LabError or OSError."""

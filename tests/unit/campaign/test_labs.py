@@ -69,6 +69,7 @@ class Script:
             check=lambda *_: {},
             run=lambda job: (EPISODES[job.name](), number),
             ask_again=lambda: (EPISODES["is asked again"](), number),
+            switch_off=lambda: None,
         )
         (self.folder / str(number)).touch()
 
@@ -123,6 +124,37 @@ def test_no_lab_works_while_a_hung_system_is_asked_again(tmp_path, monkeypatch):
     assert sum(span[2] for span in spans) >= 3
     for one, other in itertools.pairwise(sorted(spans)):
         assert one[1] <= other[0] or not (one[2] or other[2])
+
+
+def test_the_idle_copies_are_switched_off_before_a_hung_system_is_asked_again(tmp_path):
+    class FirstLabHangs(Script):
+        @contextlib.contextmanager
+        def open_lab(self, number, _user):
+            running = tmp_path / f"running-{number}"
+
+            def run(_job):
+                running.touch()
+                have_all_worked = len(self.labs_with("worked")) == 3
+                (tmp_path / f"worked-{number}").touch()
+                return EPISODES["hangs" if number == 1 and have_all_worked else "passes"](), number
+
+            def ask_again():
+                return Outcome(void="asked", reason=" ".join(self.labs_with("running"))), number
+
+            yield SimpleNamespace(
+                check=lambda *_: {}, run=run, ask_again=ask_again, switch_off=running.unlink
+            )
+
+        def labs_with(self, mark):
+            return [path.name[-1] for path in tmp_path.glob(f"{mark}-*")]
+
+        def next_job(self, _running, _needs_reset):
+            return Job("passes", {}, None, chain=9)
+
+        def record(self, _job, outcome, _lab):
+            self.causes += [outcome.reason] if outcome.void else []
+
+    assert FirstLabHangs(tmp_path, is_done=lambda script: script.causes).run(3).causes == ["1"]
 
 
 def test_a_hung_system_is_asked_again_even_after_the_budget(tmp_path):
@@ -214,7 +246,7 @@ def test_a_copy_that_breaks_is_replaced_and_one_that_cannot_be_removed_is_named_
 
     @contextlib.contextmanager
     def open_lab(number, _user):
-        yield SimpleNamespace(check=lambda *_: {}, run=lambda *_: run(number))
+        yield SimpleNamespace(check=lambda *_: {}, run=lambda *_: run(number), switch_off=lambda: None)
         if number == 2:
             raise CopyLeft("Lab 2 is not gone yet.")
 
@@ -307,7 +339,7 @@ def test_a_deployment_that_fails_later_in_the_first_lab_leaves_the_work_to_the_c
                     raise DeploymentFailed("a task has failed")
                 return Outcome(), number
 
-            yield SimpleNamespace(check=lambda *_: {}, run=run)
+            yield SimpleNamespace(check=lambda *_: {}, run=run, switch_off=lambda: None)
 
         def left_s(self):
             return 0 if self.has_worked_since else 1000
@@ -321,6 +353,11 @@ def test_a_deployment_that_fails_later_in_the_first_lab_leaves_the_work_to_the_c
     assert FirstLabFails(tmp_path).run(2).warnings == ["Going on without lab 1: a task has failed"]
     with pytest.raises(DeploymentFailed):
         FirstLabFails(tmp_path).run(1)
+
+
+@pytest.mark.parametrize(("waited", "labs"), [(0.0, 8), (0.1, 5), (0.3, 2), (0.6, 1)])
+def test_a_copy_is_added_only_while_the_present_labs_hardly_wait(waited, labs):
+    assert labs_after(TwinRoom(8, 2, is_given=False), flat_outcome(waited=waited)) == labs
 
 
 def test_starved_episodes_take_copies_away_and_calm_ones_bring_them_back():

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import itertools
+import math
 from types import SimpleNamespace
 from unittest import mock
 
@@ -216,6 +217,7 @@ def twin_reset(tmp_path):
             is_current=mock.Mock(return_value=True),
             boot=mock.Mock(return_value=""),
             reboot=mock.Mock(),
+            switch_off=mock.Mock(return_value=True),
             start_units=mock.Mock(),
             await_unaided=mock.Mock(return_value=[]),
             await_deployed=mock.Mock(return_value=lack),
@@ -229,7 +231,7 @@ def twin_reset(tmp_path):
 
 def completed(twin):
     outcome = Outcome()
-    twin.complete(outcome)
+    twin.complete(outcome, took_s=math.inf)
     return outcome
 
 
@@ -278,6 +280,18 @@ def test_a_new_copy_is_booted_only_for_its_second_reset(twin_reset, how):
     site.boot.assert_not_called()
     twin.reset("site", {})
     site.boot.assert_called_once()
+
+
+def test_an_idle_copy_is_switched_off_once_and_keeps_a_boot_that_it_has_not_used(twin_reset):
+    twin, site, _playbooks = twin_reset()
+    assert not twin.switch_off()  # the user's own twin
+    twin.is_copy = True
+    twin.has_just_booted = True
+    assert not twin.switch_off()
+    twin.reset("site", {})
+    assert twin.switch_off()
+    twin.reset("site", {})
+    assert (site.switch_off.call_count, site.boot.call_count, twin.is_off) == (1, 1, False)
 
 
 def test_a_refused_episode_gets_the_playbooks_once_and_no_second_restore(twin_reset):
