@@ -19,6 +19,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
+from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagnosis import Topic
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.words import took
 from ansible_collections.foundation.testbed.tests.bench.overhead import ROOT, check_out_earlier
@@ -37,6 +38,8 @@ FAILOVERS = "lb,web,crashed,paused,cut off"
 """The cells whose outages are compared with those of one lab."""
 VERDICTS = (0, 10, 11)
 LOOK_S = 3.0
+TOPICS = {Topic.ADDRESS_STAYS, Topic.BAD_TAKEOVER, Topic.NOT_ENABLED, Topic.NOT_RESTARTED}
+"""The causes of the four mistakes."""
 
 
 class Grid(NamedTuple):
@@ -105,7 +108,7 @@ class Twin:
         for path in self.folder.glob("runs/*-grid-*/campaign.json"):
             if path.parent not in earlier:
                 findings = Summary.read(path.parent).findings
-                return {(one.kind, *one.cause[0]) for one in findings if one.cause} >= FOUR_MISTAKES
+                return {finding.diagnosis.topic for finding in findings if finding.diagnosis} >= TOPICS
         return False
 
     def _require_status(self, name: str, status: int, allowed: tuple[int, ...]) -> None:

@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-import math
-
 from ..strategy.grid.columns import all_columns
 from ..strategy.grid.grid_results import GridResults
 
@@ -17,28 +15,29 @@ RUNS_TO_MEASURE = 6
 class Pace:
     """How many seconds of expected work the labs finish together in one second.
 
-    That one figure includes the number of labs, their resets, and a machine that is slower than assumed.
+    That is the number of labs that have worked at once, times the share of a run's time that was expected.
+    The share includes resets, waiting for them, and a machine that is slower than assumed.
     """
 
     def __init__(self, most_labs: int):
         self._most_labs = most_labs
         self._runs = 0
-        self._done_s = 0.0
-        self._from_s = math.inf
-        self._to_s = 0.0
+        self._expected_s = 0.0
+        self._took_s = 0.0
+        self._labs = 1
 
-    def note(self, expected_s: float, began_s: float, ended_s: float) -> None:
+    def note(self, expected_s: float, took_s: float, busy_labs: int) -> None:
         """Count a run that was expected to take so long."""
         self._runs += 1
-        self._done_s += expected_s
-        self._from_s = min(self._from_s, began_s)
-        self._to_s = max(self._to_s, ended_s)
+        self._expected_s += expected_s
+        self._took_s += took_s
+        self._labs = max(self._labs, busy_labs)
 
     def left_s(self, grid: GridResults) -> float:
         """Return how long the open cells still take."""
-        if self._runs < RUNS_TO_MEASURE or self._to_s <= self._from_s:
+        if self._runs < RUNS_TO_MEASURE or not self._took_s:
             return wall_s(grid, self._most_labs)
-        return _wall_s(grid, min(self._done_s / (self._to_s - self._from_s), self._most_labs))
+        return _wall_s(grid, self._labs * min(self._expected_s / self._took_s, 1.0))
 
 
 def work_s(grid: GridResults) -> float:

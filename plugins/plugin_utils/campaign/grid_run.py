@@ -114,9 +114,10 @@ class GridRun(Runner[GridCampaign]):
         before = self._summary.grid
         expected_s = self._campaign.expected_s(job.about)
         began_s = self._started_s[job.about.number]
+        busy_labs = len(self._running)
         super().record(job, outcome, records)
         if job.about.plan.faults:
-            self._pace.note(expected_s, began_s, self._spent_s())
+            self._pace.note(expected_s, self._spent_s() - began_s, busy_labs)
         grid = self._summary.grid
         if grid.reach != before.reach:  # the first map is there, and no fault has come yet
             self._live.say("\n".join(grid.reach))

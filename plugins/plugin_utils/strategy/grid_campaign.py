@@ -34,16 +34,15 @@ class GridCampaign(Campaign):
 
     def __init__(self, space: Space, shard: tuple[int, int] = (1, 1), twin: TwinFacts | None = None):
         super().__init__(space)
-        # Nothing shrinks or certifies a grid's findings, so their cells must fail twice from a reset.
         has_resets = space.profile.resets_system
         self._budget.playbook_s = twin.playbook_s if twin else 0.0
         self.boots = Boots(self.space, twin, has_deployed=lambda: self.grid.has_baseline)
-        self.grid = GridCells(self.space, self._budget, shard, has_resets, self.boots)
+        self.cell_findings = CellFindings(self.space, self._chains, self.accepting.covers)
+        self.grid = GridCells(self.space, self._budget, shard, self.boots, self.cell_findings)
         self.calls = Calls(self.space, self._budget, shard, counts_only_fresh_runs=has_resets)
         # Before any fault, the user learns what the load reaches.
         self.measuring = Measuring(self.space, self._budget, may_begin=lambda: self.grid.has_baseline)
         self.suspects = Suspects(self.space, seen_kinds=())
-        self.cell_findings = CellFindings(self.space, self._chains, self.accepting.covers)
         self._stages = [
             self.boots,
             self.accepting,

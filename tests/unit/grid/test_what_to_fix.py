@@ -91,6 +91,31 @@ def test_cells_with_one_cause_are_one_finding_whose_remedy_is_offered_once_it_ha
     assert Summary.read(grid.folder).findings[0].fix == finding.fix
 
 
+@pytest.mark.parametrize(
+    ("oom_cause", "has_crash_passed_since", "oom_runs"),
+    [
+        ("nginx not restarted", False, 1),
+        ("nginx not restarted", True, 3),
+        ("other", False, 3),
+        ("", False, 3),
+    ],
+)
+def test_only_the_first_cell_of_a_named_cause_is_repeated_unless_its_repeat_passes(
+    oom_cause, has_crash_passed_since, oom_runs
+):
+    def changed(said, job):
+        if job.about.trial.purpose == "measure" or "nginx" not in said:
+            return {}
+        if "memory" in said:
+            return STAYS_DOWN | {"diagnoses": {"not restarted": Diagnosis(cause=oom_cause)}}
+        return {} if has_crash_passed_since and job.about.trial.purpose == "recheck" else STAYS_DOWN
+
+    grid = Simulation(space_of(only=["nginx", "crashed", "OOM kill"]), changed=changed, labs=1)
+    assert len(grid.runs("memory")) == oom_runs
+    assert grid.cell("web/nginx", "OOM kill").has_failed
+    assert any(finding.rate.failed == 2 for finding in grid.summary.findings)
+
+
 def test_a_remedy_that_overrides_its_package_is_offered_with_a_warning(monkeypatch):
     monkeypatch.setattr(REMEDY, "overrides", ["Restart=on-abort"])
     grid = grid_with()

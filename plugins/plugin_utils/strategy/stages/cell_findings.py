@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
 from ...records.judgement import OUTAGE
@@ -92,6 +92,19 @@ class CellFindings:
             for finding in findings
         ]
 
+    def is_explained_elsewhere(self, failed: Sequence[Episode]) -> bool:
+        """Return whether a repeat of a cell's `failed` runs could add no finding.
+
+        That is so if the facts name each cause, and a cell that has failed earlier for that cause is repeated
+        instead. An outage is always repeated, as its length is a result of its own.
+        """
+        causes = {_named_cause(run, kind) for run in failed for kind in run.outcome.failures}
+        if not causes or "" in causes:
+            return False
+        earlier = (found for found in self.findings if found.first.number < failed[0].number)
+        standing = (found for found in earlier if found.fresh.failed == found.fresh.runs)
+        return causes <= {_named_cause(found.episode, found.kind) for found in standing}
+
     def _of_cell(self, runs: list[Episode]) -> Iterator[CellFinding]:
         for kind in dict.fromkeys(kind for run in runs for kind in run.outcome.failures):
             failed = [run for run in runs if kind in run.outcome.failures]
@@ -121,3 +134,9 @@ class CellFindings:
             kind, episode, failed[0], len(failed), fresh, needs_faults=True, chained=chained
         )
         return finding._replace(measured=max(failed, key=severity)) if kind == OUTAGE else finding
+
+
+def _named_cause(run: Episode, kind: str) -> str:
+    """Return the cause of a failure other than an outage; empty if the facts name none."""
+    diagnosis = run.outcome.explanations.diagnoses.get(kind)
+    return diagnosis.cause if diagnosis and kind != OUTAGE else ""

@@ -24,6 +24,7 @@ from ..redeploying import redeploys
 from ..space import Space
 from ..trial import Trial
 from .boots import Boots
+from .cell_findings import CellFindings
 from .cells import Cells, needs_reset
 from .stage import Slot
 
@@ -62,10 +63,12 @@ class GridCells(Cells):
     """
 
     def __init__(
-        self, space: Space, budget: Budget, shard: tuple[int, int], counts_only_fresh_runs: bool, boots: Boots
+        self, space: Space, budget: Budget, shard: tuple[int, int], boots: Boots, findings: CellFindings
     ):
-        super().__init__(space, budget, shard, counts_only_fresh_runs)
+        # Nothing shrinks or certifies a grid's findings, so their cells must fail twice from a reset.
+        super().__init__(space, budget, shard, counts_only_fresh_runs=space.profile.resets_system)
         self._boots = boots
+        self._findings = findings
 
     def _may_run(self, slot: Slot) -> bool:
         has_ended_a_run = bool(self._budget.spent_s)
@@ -113,9 +116,10 @@ class GridCells(Cells):
         return needs_reset(cell, run) or self._boots_hosts(cell)
 
     def _wanted_run(self, cell: GridCell) -> CellRun | None:
-        if self._boots.settles(cell):
+        progress = self._progress_of(cell)
+        if self._boots.settles(cell) or self._findings.is_explained_elsewhere(progress.failed):
             return None
-        run = next_measuring_run(cell, self._progress_of(cell), self._space)
+        run = next_measuring_run(cell, progress, self._space)
         if run is None and not cell.hits and self._wants_a_reset():  # the cheapest cell brings that reset
             return CellRun(Trial("recheck", plan_of(cell, self._space)), RunOptions(needs_reset=True))
         return run
