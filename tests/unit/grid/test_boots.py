@@ -130,6 +130,14 @@ def test_a_cell_that_the_seal_keeps_from_being_checked_is_not_green():
     assert grid.cell(*COLD_START).state == CellState.NOT_POSSIBLE
 
 
+def test_only_the_hosts_of_a_unit_that_the_seal_stops_get_no_reboot():
+    grid = grid_of(always(down("web/nginx", refused_host="vault.example")), only=["rebooted"])
+    assert grid.cell("web", "rebooted").state == CellState.NOT_POSSIBLE
+    assert "vault.example" in grid.cell("web", "rebooted").detail
+    assert grid.cell("lb", "rebooted").state == CellState.PASSED
+    assert not grid.runs("web")
+
+
 def test_without_allow_outages_a_unit_that_cannot_boot_is_a_finding_once_the_resets_have_failed():
     grid = grid_of(
         always(down("web/nginx")), {}, ["cold start", "paused"], labs=1, changed=failed_first_resets

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from typing import NamedTuple
 
 from ....module_utils.fault_variant import COLD
@@ -172,6 +172,13 @@ class Boots:
         else:
             return
         result.records = ""
+
+    def objection_to_reboot(self, nodes: Collection[str]) -> str:
+        """Return why a reboot of some nodes cannot be judged: the seal would keep one of their units down."""
+        services = self._space.services
+        units = {group.name for group in services.groups if set(group.nodes) & set(services.nodes_of(nodes))}
+        stopped = (failure for failure in self._unchecked if failure.missing.part.partition(":")[0] in units)
+        return next((failure.excuse for failure in stopped), "")
 
     def is_confirmed(self, failure: BootFailure) -> bool:
         """Return whether a part was missing too often for an accident."""

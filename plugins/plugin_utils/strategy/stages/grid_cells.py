@@ -111,6 +111,16 @@ class GridCells(Cells):
         parts = {variant.name: variant.part for variant in self._space.grid_faults}
         return any(BOOTS in parts[hit.variant] or COLD in parts[hit.variant] for hit in cell.hits)
 
+    def _waits_for_baseline(self, cell: GridCell) -> bool:
+        """Let reboots wait for the first boot too, which shows the units that only the seal stops."""
+        return super()._waits_for_baseline(cell) or (self._boots.is_still_open and self._boots_hosts(cell))
+
+    def _obstacle(self, cell: GridCell) -> str:
+        obstacle = super()._obstacle(cell)
+        if obstacle or isinstance(cell.column, ColdStart) or not self._boots_hosts(cell):
+            return obstacle
+        return self._boots.objection_to_reboot([node for hit in cell.hits for node in hit.nodes])
+
     def _causes_reset(self, cell: GridCell, run: CellRun | None) -> bool:
         """Return whether a run needs a reset before it, or after it on a site that cannot boot."""
         return needs_reset(cell, run) or self._boots_hosts(cell)
