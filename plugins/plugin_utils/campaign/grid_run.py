@@ -95,12 +95,13 @@ class GridRun(Runner[GridCampaign]):
 
     def left_s(self) -> float:
         """Return for how long the open cells will keep one lab busy."""
-        if self._is_finished or self._is_hopeless:
+        if self._is_hopeless or (self._is_finished and not self._running):
             return 0.0
         return max(work_s(self._summary.grid), 1.0)
 
     def next_job(self, running: Sequence[Job], needs_reset: bool = False) -> Job | None:
         """Return the next run of a cell, if there is one beside those that are running."""
+        self._running = {job.name: job.about for job in running}  # a lab may have been lost with its job
         offer = (needs_reset, tuple(job.name for job in running))
         if offer in self._fruitless:
             return None

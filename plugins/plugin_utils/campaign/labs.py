@@ -61,8 +61,8 @@ class _Slot:
     """Whether another lab has been busy during its job."""
     needs_reset: bool = False
     """Whether its next job will probably follow a reset anyway. The lab itself decides that."""
-    is_used: bool = False
-    """Whether its lab has had a job."""
+    is_spent: bool = False
+    """Whether it needs a reset, and has no fresh boot to begin that with."""
 
     def call(self, method: str, *arguments: object) -> None:
         self.is_quiet = False
@@ -72,7 +72,6 @@ class _Slot:
         self.job = job
         self.has_company = False
         self.is_off = False
-        self.is_used = True
         self.call("run", replace(job, about=None))
 
     def switch_off(self) -> None:
@@ -192,6 +191,7 @@ class Labs:
             self._warn(f"Going on without lab {number}: {error.reason}")
         self._record_open_hang(slot, work)
         self._close(number)
+        self._waiting = None  # it may have waited for this lab
 
     def _running(self) -> list[Job]:
         jobs = [self._waiting, *(slot.job for slot in self._slots.values())]
@@ -234,8 +234,8 @@ class Labs:
     def _switch_off_idle_copies(self) -> None:
         """Switch off the copies that will be reset anyway, or all if another lab needs the machine."""
         for number, slot in self._slots.items():
-            is_idle = slot.is_quiet and slot.is_used and slot.job is None and not slot.is_off
-            if number > 1 and is_idle and (slot.needs_reset or self._is_paused()):
+            is_idle = slot.is_quiet and slot.job is None and not slot.is_off
+            if number > 1 and is_idle and (slot.is_spent or self._is_paused()):
                 slot.switch_off()
 
     @staticmethod
@@ -287,6 +287,7 @@ class Labs:
             self._room.note(outcome)
             self._has_results = True
             slot.needs_reset = job.chain == 1 or job.runs_playbooks or bool(outcome.failures or outcome.void)
+            slot.is_spent = slot.needs_reset and not job.only_boots
             if REDEPLOYED in outcome.remarks:
                 self._warn_once(REDEPLOYED, f" in lab {number}, as {outcome.remarks[REDEPLOYED]}")
             if outcome.machine.starvation and not slot.has_company:  # else fewer labs may be enough

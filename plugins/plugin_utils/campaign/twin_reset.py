@@ -182,8 +182,10 @@ class TwinReset:
 
         Raises LabError or OSError.
         """
-        if self.is_copy and not (self.is_off or self.has_just_booted):
-            self.is_off = self._site.switch_off()
+        if self.is_copy and not self.is_off and self._site.switch_off():
+            self.is_off = True
+            self.has_just_booted = False
+            self.is_just_deployed = False
         return self.is_off
 
     @contextlib.contextmanager

@@ -49,7 +49,9 @@ def may_end_crash(plan: Plan) -> bool:
 
 
 def _is_one_crash(plan: Plan) -> bool:
-    return len(plan.faults) == 1 and plan.last_fault.kind.crashes(plan.last_fault.params)
+    """Return whether the only fault is a crash, under URLs. A command may be too slow for the short tail."""
+    has_only_urls = all(part.is_url for part in plan.load)
+    return has_only_urls and len(plan.faults) == 1 and plan.last_fault.kind.crashes(plan.last_fault.params)
 
 
 def _healed_s(plan: Plan) -> float:

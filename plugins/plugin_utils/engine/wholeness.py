@@ -74,8 +74,13 @@ def await_whole(run: Run, hosts: Hosts, user: User) -> None:
     plan = run.plan
     maps = RunMaps.read(run.folder)
     state = run.state
-    if not maps or state.ends_early or state.wall_s is not None or run.now_s() > plan.duration_s + TOO_LATE_S:
+    is_too_late = run.now_s() > plan.duration_s + TOO_LATE_S and not state.asked_again
+    if not maps or state.ends_early or state.wall_s is not None or is_too_late:
         return
+    # The timers of a unit that was still down after the first wait have not run since.
+    have_timers_run = bool(
+        state.asked_again and maps.after and not stopped_units(maps.after, plan.site.peer_groups)
+    )
     cartographer = Cartographer.of_plan(plan, hosts)
     seconds = WINDOW_S if has_links(maps.baseline, plan.site.peer_groups) else 0.0
     from_s = run.now_s()
@@ -84,7 +89,7 @@ def await_whole(run: Run, hosts: Hosts, user: User) -> None:
         if _have_stopped_units_come_up(run, hosts, maps.after):
             maps.after = cartographer.sockets(seconds)
         wait_s = patience_s(plan, maps, maps.after)
-        if state.asked_again:
+        if have_timers_run:
             wait_s = second_patience_s(plan, wait_s, from_s)
         if run.now_s() - from_s >= wait_s:
             break

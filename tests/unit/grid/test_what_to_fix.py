@@ -32,7 +32,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.g
     CellResult,
     CellState,
 )
-from ansible_collections.foundation.testbed.tests.support.simulated_grid import Simulation, space_of
+from ansible_collections.foundation.testbed.tests.support.simulated_grid import Simulation, plan_of, space_of
 from ansible_collections.foundation.testbed.tests.support.simulated_site import site
 from hypothesis import given
 from hypothesis import strategies as st
@@ -114,6 +114,20 @@ def test_only_the_first_cell_of_a_named_cause_is_repeated_unless_its_repeat_pass
     assert len(grid.runs("memory")) == oom_runs
     assert grid.cell("web/nginx", "OOM kill").has_failed
     assert any(finding.rate.failed == 2 for finding in grid.summary.findings)
+
+
+def test_a_measurement_explains_no_cell_as_it_is_never_repeated():
+    space = space_of(only=["nginx", "crashed"])
+    grid = Simulation(
+        space, changed=lambda _said, job: STAYS_DOWN if plan_of(job).faults and not job.remedy else {}
+    )
+    assert grid.cell("web/nginx", "crashed").state == CellState.FAILED
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_a_grid_waits_for_a_running_repeat_that_another_cell_has_made_needless(seed):
+    grid = grid_with(seed=seed, labs=2)
+    assert grid.summary.findings[0].fix.has_held
 
 
 def test_a_remedy_that_overrides_its_package_is_offered_with_a_warning(monkeypatch):

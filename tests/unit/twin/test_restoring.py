@@ -282,13 +282,11 @@ def test_a_new_copy_is_booted_only_for_its_second_reset(twin_reset, how):
     site.boot.assert_called_once()
 
 
-def test_an_idle_copy_is_switched_off_once_and_keeps_a_boot_that_it_has_not_used(twin_reset):
+def test_an_idle_copy_is_switched_off_once_and_then_boots_again(twin_reset):
     twin, site, _playbooks = twin_reset()
     assert not twin.switch_off()  # the user's own twin
     twin.is_copy = True
     twin.has_just_booted = True
-    assert not twin.switch_off()
-    twin.reset("site", {})
     assert twin.switch_off()
     twin.reset("site", {})
     assert (site.switch_off.call_count, site.boot.call_count, twin.is_off) == (1, 1, False)

@@ -92,17 +92,17 @@ class CellFindings:
             for finding in findings
         ]
 
-    def is_explained_elsewhere(self, failed: Sequence[Episode]) -> bool:
+    def is_explained_elsewhere(self, failed: Sequence[Episode], is_open: Callable[[FaultPlan], bool]) -> bool:
         """Return whether a repeat of a cell's `failed` runs could add no finding.
 
-        That is so if the facts name each cause, and a cell that has failed earlier for that cause is repeated
-        instead. An outage is always repeated, as its length is a result of its own.
+        That is so if the facts name each cause, and a cell that has failed earlier for that cause is
+        confirmed or still `is_open`. A run with an outage or two holders is always repeated, to measure it.
         """
         causes = {_named_cause(run, kind) for run in failed for kind in run.outcome.failures}
-        if not causes or "" in causes:
+        if not causes or "" in causes or any(map(_has_cost, failed)):
             return False
         earlier = (found for found in self.findings if found.first.number < failed[0].number)
-        standing = (found for found in earlier if found.fresh.failed == found.fresh.runs)
+        standing = (found for found in earlier if found.is_confirmed or is_open(found.first.plan))
         return causes <= {_named_cause(found.episode, found.kind) for found in standing}
 
     def _of_cell(self, runs: list[Episode]) -> Iterator[CellFinding]:
@@ -137,6 +137,13 @@ class CellFindings:
 
 
 def _named_cause(run: Episode, kind: str) -> str:
-    """Return the cause of a failure other than an outage; empty if the facts name none."""
+    """Return the cause of a failure; empty if the facts name none."""
     diagnosis = run.outcome.explanations.diagnoses.get(kind)
-    return diagnosis.cause if diagnosis and kind != OUTAGE else ""
+    return diagnosis.cause if diagnosis else ""
+
+
+def _has_cost(run: Episode) -> bool:
+    """Return whether a run had too long an outage, one that its heal has cut short, or two holders."""
+    site = run.outcome.site
+    is_cut_short = site.cost and site.cost.during and site.cost.during.is_cut_short
+    return bool(run.outcome.shows(OUTAGE) or is_cut_short or site.two_holders_s)

@@ -14,7 +14,7 @@ from ..budget import INITIAL_RESET_S, Budget
 from ..fault_plan import FaultPlan
 from ..grid.cell_id import CellId
 from ..grid.cell_progress import MAX_VOID_RUNS
-from ..grid.cells import cells_of, plan_of
+from ..grid.cells import cells_of, key_of, plan_of
 from ..grid.columns.cold_start import ColdStart
 from ..grid.columns.column import GridCell
 from ..grid.full_measure import next_measuring_run
@@ -127,12 +127,17 @@ class GridCells(Cells):
 
     def _wanted_run(self, cell: GridCell) -> CellRun | None:
         progress = self._progress_of(cell)
-        if self._boots.settles(cell) or self._findings.is_explained_elsewhere(progress.failed):
+        if self._boots.settles(cell) or self._findings.is_explained_elsewhere(progress.failed, self._is_open):
             return None
         run = next_measuring_run(cell, progress, self._space)
         if run is None and not cell.hits and self._wants_a_reset():  # the cheapest cell brings that reset
             return CellRun(Trial("recheck", plan_of(cell, self._space)), RunOptions(needs_reset=True))
         return run
+
+    def _is_open(self, plan: FaultPlan) -> bool:
+        """Return whether a plan is that of a cell whose failure is still to be repeated."""
+        progress = self._progress.get(key_of(plan.faults, self._space))
+        return bool(progress and progress.failed and progress.is_open)
 
     def _wants_a_reset(self) -> bool:
         runs = len(self._without_fault.judged) + len(self._without_fault.void)
