@@ -175,6 +175,8 @@ class Boots:
 
     def objection_to_reboot(self, nodes: Collection[str]) -> str:
         """Return why a reboot of some nodes cannot be judged: the seal would keep one of their units down."""
+        if not any(missing.refused_host for boot in self.boots for missing in boot.missing):
+            return ""  # each cell asks, and the failures are slow to work out
         services = self._space.services
         units = {group.name for group in services.groups if set(group.nodes) & set(services.nodes_of(nodes))}
         stopped = (failure for failure in self._unchecked if failure.missing.part.partition(":")[0] in units)
