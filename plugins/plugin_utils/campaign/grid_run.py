@@ -95,12 +95,13 @@ class GridRun(Runner[GridCampaign]):
 
     def left_s(self) -> float:
         """Return for how long the open cells will keep one lab busy."""
-        if self._is_finished or self._is_hopeless:
+        if self._is_hopeless or (self._is_finished and not self._running):
             return 0.0
         return max(work_s(self._summary.grid), 1.0)
 
     def next_job(self, running: Sequence[Job], needs_reset: bool = False) -> Job | None:
         """Return the next run of a cell, if there is one beside those that are running."""
+        self._running = {job.name: job.about for job in running}  # a lab may have been lost with its job
         offer = (needs_reset, tuple(job.name for job in running))
         if offer in self._fruitless:
             return None
@@ -114,9 +115,10 @@ class GridRun(Runner[GridCampaign]):
         before = self._summary.grid
         expected_s = self._campaign.expected_s(job.about)
         began_s = self._started_s[job.about.number]
+        busy_labs = len(self._running)
         super().record(job, outcome, records)
         if job.about.plan.faults:
-            self._pace.note(expected_s, began_s, self._spent_s())
+            self._pace.note(expected_s, self._spent_s() - began_s, busy_labs)
         grid = self._summary.grid
         if grid.reach != before.reach:  # the first map is there, and no fault has come yet
             self._live.say("\n".join(grid.reach))

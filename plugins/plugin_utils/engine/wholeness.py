@@ -74,8 +74,13 @@ def await_whole(run: Run, hosts: Hosts, user: User) -> None:
     plan = run.plan
     maps = RunMaps.read(run.folder)
     state = run.state
-    if not maps or state.ends_early or state.wall_s is not None or run.now_s() > plan.duration_s + TOO_LATE_S:
+    is_too_late = run.now_s() > plan.duration_s + TOO_LATE_S and not state.asked_again
+    if not maps or state.ends_early or state.wall_s is not None or is_too_late:
         return
+    # The timers of a unit that was still down after the first wait have not run since.
+    have_timers_run = bool(
+        state.asked_again and maps.after and not stopped_units(maps.after, plan.site.peer_groups)
+    )
     cartographer = Cartographer.of_plan(plan, hosts)
     seconds = WINDOW_S if has_links(maps.baseline, plan.site.peer_groups) else 0.0
     from_s = run.now_s()
@@ -83,13 +88,24 @@ def await_whole(run: Run, hosts: Hosts, user: User) -> None:
         maps.after = cartographer.sockets(seconds)
         if _have_stopped_units_come_up(run, hosts, maps.after):
             maps.after = cartographer.sockets(seconds)
-        if run.now_s() - from_s >= patience_s(plan, maps, maps.after):
+        wait_s = patience_s(plan, maps, maps.after)
+        if have_timers_run:
+            wait_s = second_patience_s(plan, wait_s, from_s)
+        if run.now_s() - from_s >= wait_s:
             break
         if user.interrupted():
             return
         time.sleep(AGAIN_S)
     maps.waited_s = round(max(run.now_s() - plan.duration_s, 0.0), 1)
     maps.write(run.folder)
+
+
+def second_patience_s(plan: Plan, first_s: float, from_s: float) -> float:
+    """Return how long a second wait lasts that begins at some time. Pure.
+
+    A replica's timer has gone on while the other labs finished their runs, so that time counts.
+    """
+    return min(first_s, max(plan.recovery_wait_s, plan.duration_s + 2 * first_s - from_s))
 
 
 def _have_stopped_units_come_up(run: Run, hosts: Hosts, site_map: SiteMap) -> bool:

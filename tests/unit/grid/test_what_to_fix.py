@@ -32,7 +32,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.g
     CellResult,
     CellState,
 )
-from ansible_collections.foundation.testbed.tests.support.simulated_grid import Simulation, space_of
+from ansible_collections.foundation.testbed.tests.support.simulated_grid import Simulation, plan_of, space_of
 from ansible_collections.foundation.testbed.tests.support.simulated_site import site
 from hypothesis import given
 from hypothesis import strategies as st
@@ -89,6 +89,45 @@ def test_cells_with_one_cause_are_one_finding_whose_remedy_is_offered_once_it_ha
     assert offered_files(grid) == ["nginx-restart.yml"]
     assert "runs/a/fixes/nginx-restart.yml" in grid.text
     assert Summary.read(grid.folder).findings[0].fix == finding.fix
+
+
+@pytest.mark.parametrize(
+    ("oom_cause", "has_crash_passed_since", "oom_runs"),
+    [
+        ("nginx not restarted", False, 1),
+        ("nginx not restarted", True, 3),
+        ("other", False, 3),
+        ("", False, 3),
+    ],
+)
+def test_only_the_first_cell_of_a_named_cause_is_repeated_unless_its_repeat_passes(
+    oom_cause, has_crash_passed_since, oom_runs
+):
+    def changed(said, job):
+        if job.about.trial.purpose == "measure" or "nginx" not in said:
+            return {}
+        if "memory" in said:
+            return STAYS_DOWN | {"diagnoses": {"not restarted": Diagnosis(cause=oom_cause)}}
+        return {} if has_crash_passed_since and job.about.trial.purpose == "recheck" else STAYS_DOWN
+
+    grid = Simulation(space_of(only=["nginx", "crashed", "OOM kill"]), changed=changed, labs=1)
+    assert len(grid.runs("memory")) == oom_runs
+    assert grid.cell("web/nginx", "OOM kill").has_failed
+    assert any(finding.rate.failed == 2 for finding in grid.summary.findings)
+
+
+def test_a_measurement_explains_no_cell_as_it_is_never_repeated():
+    space = space_of(only=["nginx", "crashed"])
+    grid = Simulation(
+        space, changed=lambda _said, job: STAYS_DOWN if plan_of(job).faults and not job.remedy else {}
+    )
+    assert grid.cell("web/nginx", "crashed").state == CellState.FAILED
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_a_grid_waits_for_a_running_repeat_that_another_cell_has_made_needless(seed):
+    grid = grid_with(seed=seed, labs=2)
+    assert grid.summary.findings[0].fix.has_held
 
 
 def test_a_remedy_that_overrides_its_package_is_offered_with_a_warning(monkeypatch):

@@ -14,7 +14,7 @@ from ..budget import INITIAL_RESET_S, Budget
 from ..fault_plan import FaultPlan
 from ..grid.cell_id import CellId
 from ..grid.cell_progress import MAX_VOID_RUNS
-from ..grid.cells import cells_of, plan_of
+from ..grid.cells import cells_of, key_of, plan_of
 from ..grid.columns.cold_start import ColdStart
 from ..grid.columns.column import GridCell
 from ..grid.full_measure import next_measuring_run
@@ -24,6 +24,7 @@ from ..redeploying import redeploys
 from ..space import Space
 from ..trial import Trial
 from .boots import Boots
+from .cell_findings import CellFindings
 from .cells import Cells, needs_reset
 from .stage import Slot
 
@@ -62,10 +63,12 @@ class GridCells(Cells):
     """
 
     def __init__(
-        self, space: Space, budget: Budget, shard: tuple[int, int], counts_only_fresh_runs: bool, boots: Boots
+        self, space: Space, budget: Budget, shard: tuple[int, int], boots: Boots, findings: CellFindings
     ):
-        super().__init__(space, budget, shard, counts_only_fresh_runs)
+        # Nothing shrinks or certifies a grid's findings, so their cells must fail twice from a reset.
+        super().__init__(space, budget, shard, counts_only_fresh_runs=space.profile.resets_system)
         self._boots = boots
+        self._findings = findings
 
     def _may_run(self, slot: Slot) -> bool:
         has_ended_a_run = bool(self._budget.spent_s)
@@ -108,17 +111,33 @@ class GridCells(Cells):
         parts = {variant.name: variant.part for variant in self._space.grid_faults}
         return any(BOOTS in parts[hit.variant] or COLD in parts[hit.variant] for hit in cell.hits)
 
+    def _waits_for_baseline(self, cell: GridCell) -> bool:
+        """Let reboots wait for the first boot too, which shows the units that only the seal stops."""
+        return super()._waits_for_baseline(cell) or (self._boots.is_still_open and self._boots_hosts(cell))
+
+    def _obstacle(self, cell: GridCell) -> str:
+        obstacle = super()._obstacle(cell)
+        if obstacle or isinstance(cell.column, ColdStart) or not self._boots_hosts(cell):
+            return obstacle
+        return self._boots.objection_to_reboot([node for hit in cell.hits for node in hit.nodes])
+
     def _causes_reset(self, cell: GridCell, run: CellRun | None) -> bool:
         """Return whether a run needs a reset before it, or after it on a site that cannot boot."""
         return needs_reset(cell, run) or self._boots_hosts(cell)
 
     def _wanted_run(self, cell: GridCell) -> CellRun | None:
-        if self._boots.settles(cell):
+        progress = self._progress_of(cell)
+        if self._boots.settles(cell) or self._findings.is_explained_elsewhere(progress.failed, self._is_open):
             return None
-        run = next_measuring_run(cell, self._progress_of(cell), self._space)
+        run = next_measuring_run(cell, progress, self._space)
         if run is None and not cell.hits and self._wants_a_reset():  # the cheapest cell brings that reset
             return CellRun(Trial("recheck", plan_of(cell, self._space)), RunOptions(needs_reset=True))
         return run
+
+    def _is_open(self, plan: FaultPlan) -> bool:
+        """Return whether a plan is that of a cell whose failure is still to be repeated."""
+        progress = self._progress.get(key_of(plan.faults, self._space))
+        return bool(progress and progress.failed and progress.is_open)
 
     def _wants_a_reset(self) -> bool:
         runs = len(self._without_fault.judged) + len(self._without_fault.void)
