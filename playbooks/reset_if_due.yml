@@ -1,7 +1,7 @@
 ---
 # A grid or a search that was stopped has left its last reset to the next command.
 - name: Reset the twin if that is due
-  hosts: "{{ 'nodes' if hostvars['localhost'].testbed_restores | default(false) else [] }}"
+  hosts: "{{ 'nodes' if 'testbed_restorable' in groups else [] }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:

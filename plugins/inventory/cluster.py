@@ -299,6 +299,7 @@ class InventoryModule(BaseInventoryPlugin):
         lab["testbed_roles"] = {short_name(name): role_name(name) for name in systems}
         if cluster.twin and not any(system.reset for system in systems.values()):
             lab["testbed_restores"] = True
+            inventory.add_group("testbed_restorable")  # a first play's `hosts` cannot read hostvars
         lab["testbed_monitored"] = lab["testbed_has_metrics"] and LAB_COPY not in os.environ
         lab["testbed_has_images"] = any(system.containers for system in systems.values())
         lab["testbed_has_fixed_addresses"] = any(fixed.values())
