@@ -19,7 +19,8 @@ SWAP = "have swap"
 KERNEL_FILES = "write to the kernel's files in /sys or /proc/sys"
 DEVICES = "use block devices"
 CONTAINERS = "run Docker or Podman"
-ACTIONS = {"modprobe": MODULES, "lvg": DEVICES, "lvol": DEVICES, "parted": DEVICES}
+SNAPS = "install snaps"
+ACTIONS = {"modprobe": MODULES, "lvg": DEVICES, "lvol": DEVICES, "parted": DEVICES, "snap": SNAPS}
 """What a container cannot do, by the last part of an action's name."""
 SIGNS = {
     MODULES: r"\b(modprobe|insmod|rmmod): |/proc/modules|/modules\.builtin",

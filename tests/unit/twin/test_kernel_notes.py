@@ -65,6 +65,7 @@ def test_the_settings_are_a_note_of_a_run_and_a_remark_of_an_episode_but_change_
         ("", "bpf_prog_query(BPF_CGROUP_DEVICE) failed: operation not permitted", kernel_limits.CONTAINERS),
         ("", "crun: create keyring `4f2a`: Disk quota exceeded", ""),
         ("command", "docker: chown /data: operation not permitted", ""),
+        ("community.general.snap", 'Failed to find required executable "snap"', kernel_limits.SNAPS),
         ("copy", "/mnt/data: Read-only file system", ""),
     ],
 )
