@@ -23,10 +23,19 @@ from .disk_limit import DiskLimit, disk_limit
 
 # A large value means few inodes: enough for a node, and a fault can use them all up within a second.
 BYTES_PER_INODE = 131072
+# A twin's hosts install their software on their disks, and one virtualenv can have 30,000 files. With this
+# many inodes, `disk_fill` can still use them all up.
+SERVER_INODES = 190_000
+USUAL_BYTES_PER_INODE = 16384
 # Seconds for the kernel to release a disk whose last user was killed.
 RELEASE_S = 20.0
 # ioctl that stops ext4 at once, as in xfstests: data in memory no longer reaches the disk.
 EXT4_IOC_SHUTDOWN, NO_LOG_FLUSH = 0x8004587D, struct.pack("I", 2)
+
+
+def server_bytes_per_inode(size_bytes: int) -> int:
+    """Return the ratio that gives a twin's host about `SERVER_INODES`, within the usual range. Pure."""
+    return min(max(size_bytes // SERVER_INODES, USUAL_BYTES_PER_INODE), BYTES_PER_INODE)
 
 
 def make(paths: NodePaths, size_bytes: Optional[int], bytes_per_inode: int = BYTES_PER_INODE) -> None:

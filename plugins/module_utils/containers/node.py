@@ -99,7 +99,10 @@ class Node:
         self._record(spec)
 
     def _make_disk(self, spec: NodeSpec) -> None:
-        disk.make(self.paths, spec.disk_bytes)
+        bytes_per_inode = disk.BYTES_PER_INODE
+        if spec.site and spec.disk_bytes:
+            bytes_per_inode = disk.server_bytes_per_inode(spec.disk_bytes)
+        disk.make(self.paths, spec.disk_bytes, bytes_per_inode)
         disk.mount(self.paths)
         for folder in (self.paths.upper, self.paths.work, self.paths.root):
             folder.mkdir(parents=True, exist_ok=True)

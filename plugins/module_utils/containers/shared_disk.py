@@ -14,9 +14,6 @@ from typing import Optional
 from ..lab.paths import LabPaths, NodePaths
 from . import disk
 
-# The default of ext4: shared volumes often hold many small files.
-BYTES_PER_INODE = 16384
-
 
 class SharedDisk:
     """A disk like that of a node. Nodes get only its `folder`, which this machine never reads."""
@@ -28,7 +25,8 @@ class SharedDisk:
     def ensure(self, node_disks_bytes: Sequence[Optional[int]]) -> None:
         """Mount the disk; a new one is as large as the largest of its nodes. Raises LabError."""
         if not self.folder.exists():
-            disk.make(self._paths, max(filter(None, node_disks_bytes), default=None), BYTES_PER_INODE)
+            size_bytes = max(filter(None, node_disks_bytes), default=None)
+            disk.make(self._paths, size_bytes, disk.USUAL_BYTES_PER_INODE)  # volumes hold many small files
             disk.mount(self._paths)
             self.folder.mkdir(0o700, exist_ok=True)
 

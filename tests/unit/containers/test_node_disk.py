@@ -4,10 +4,13 @@
 
 from __future__ import annotations
 
+import re
 import shutil
+import subprocess
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.containers import disk, node
+from ansible_collections.foundation.testbed.plugins.module_utils.faults.disk_fill import MOST_FILES
 from ansible_collections.foundation.testbed.plugins.module_utils.lab import cgroup
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 
@@ -31,6 +34,15 @@ def test_a_disk_is_made_once_and_takes_no_room_before_it_is_used(tmp_path):
     assert made.st_blocks * 512 < 8 * 2**20
     disk.make(paths, 512 * 2**20)
     assert paths.disk_image.stat() == made
+
+
+@pytest.mark.skipif(shutil.which("mkfs.ext4") is None, reason="mkfs.ext4 is not installed")
+@pytest.mark.parametrize("size_bytes", [4 * 2**30, 20 * 2**30])
+def test_a_twins_host_has_inodes_for_its_software_and_a_fault_can_use_them_up(tmp_path, size_bytes):
+    paths = LabPaths(tmp_path, "t").node("n1")
+    disk.make(paths, size_bytes, disk.server_bytes_per_inode(size_bytes))
+    header = subprocess.check_output(["dumpe2fs", "-h", paths.disk_image], text=True)
+    assert 150_000 < int(re.search(r"Inode count: +(\d+)", header)[1]) < MOST_FILES
 
 
 def test_another_size_is_another_node():
