@@ -46,6 +46,8 @@ GREETINGS = (
 )
 _NAMING_LINE = re.compile(r"(?im)^[^#\n]*?(?:server_?name|serveralias|\bhost\b)(.*)$")
 _NAME = re.compile(r"(?<![\w.*/$-])(?:[a-z0-9][a-z0-9-]{0,62}\.){1,8}[a-z]{2,20}(?![\w.-])")
+_ALERT = re.compile(r"TLSV1|SSLV3_ALERT")
+"""How OpenSSL names a refusal by a server that does speak TLS."""
 _MASTER = re.compile(rb"\$4\r\nname\r\n\$\d+\r\n([\w.-]{1,100})\r\n")
 
 
@@ -73,10 +75,11 @@ def names_in(settings: str) -> Iterator[str]:
 
 
 def _probe(address: str, port: int, names: Sequence[str]) -> dict[str, Any]:
+    server_name = _accepted_name(address, port, names) if names else ""
     # TLS comes first, as a web server also answers plain text on such a port, with an error.
     for uses_tls in (True, False):
         for greeting in GREETINGS:
-            reply = _reply(address, port, uses_tls, greeting.message)
+            reply = _reply(address, port, uses_tls, greeting.message, server_name)
             if reply is None:
                 break
             if re.match(greeting.reply, reply):
@@ -84,6 +87,19 @@ def _probe(address: str, port: int, names: Sequence[str]) -> dict[str, Any]:
                 probe = {"protocol": greeting.protocol, "tls": uses_tls, "needs_login": not is_open}
                 return probe | _details(greeting.protocol, address, port, uses_tls, names)
     return {}
+
+
+def _accepted_name(address: str, port: int, names: Sequence[str]) -> str:
+    """Return a name for a server that refuses TLS without one of its own, as Caddy does; else nothing."""
+    for name in ("", *names):
+        try:
+            connect(address, port, True, WAIT_S, name).close()
+        except OSError as error:
+            if _ALERT.match(getattr(error, "reason", None) or ""):
+                continue
+            return ""
+        return name
+    return ""
 
 
 def _details(protocol: str, address: str, port: int, uses_tls: bool, names: Sequence[str]) -> dict[str, Any]:
@@ -115,10 +131,10 @@ def _has_valid_certificate(address: str, port: int, name: str) -> bool:
     return True
 
 
-def _reply(address: str, port: int, uses_tls: bool, message: bytes) -> Optional[bytes]:
+def _reply(address: str, port: int, uses_tls: bool, message: bytes, name: str = "") -> Optional[bytes]:
     """Return the start of a server's reply; None if it takes no such connection."""
     try:
-        connection = connect(address, port, uses_tls, WAIT_S)
+        connection = connect(address, port, uses_tls, WAIT_S, name)
     except (OSError, ssl.SSLError):
         return None
     with connection, contextlib.suppress(OSError):

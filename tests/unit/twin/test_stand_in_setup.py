@@ -12,6 +12,7 @@ from functools import partial
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.module_utils.agent import port_probes
 from ansible_collections.foundation.testbed.plugins.module_utils.checks import http_request
 from ansible_collections.foundation.testbed.plugins.module_utils.lab import site_trust
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
@@ -240,3 +241,18 @@ def test_a_load_fails_on_a_wrong_certificate_if_it_verifies(
     with serving({listener: partial(connections.serve_https, context, lambda _request: Answer(200))}):
         error = asyncio.run(http_request.request_error(load.request, "", 30))
     assert error == "" if succeeds else error.startswith("the certificate is not valid")
+
+
+def test_a_port_that_needs_a_server_name_as_caddys_does_is_found_with_its_certificate(tmp_path, monkeypatch):
+    (tmp_path / "trusted.pem").write_text(ROOT)
+    monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "trusted.pem"))
+    monkeypatch.setattr(port_probes, "valid_certificate", http_request.valid_certificate.__wrapped__)
+    monkeypatch.setattr(port_probes, "WAIT_S", 2)
+    context = connections.server_context(Issuer(ISSUER), "shop.test".__eq__)
+    listener = socket.create_server(("127.0.0.1", 0))
+    with serving({listener: partial(connections.serve_https, context, lambda _request: Answer(200))}):
+        (probe,) = port_probes.probe_ports(False, [listener.getsockname()], ["old.test", "shop.test"])[
+            "probes"
+        ]
+    assert (probe["protocol"], probe["tls"]) == ("http", True)
+    assert [(page["name"], page["has_valid_certificate"]) for page in probe["pages"]] == [("shop.test", True)]
