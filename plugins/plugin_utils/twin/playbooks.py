@@ -186,7 +186,12 @@ class Deployment:
             seal.run(
                 command, self.lab.folder, self._environment(seal) | variables.PLAIN_RUN, lambda _line: None
             )
-            return variables.parse_answers(seal.read_file(f"looking/{variables.ANSWERS}"))
+            values = variables.parse_answers(seal.read_file(f"looking/{variables.ANSWERS}"))
+            unanswered = [task for task in self._tasks(seal) if task.status == "ignored"]
+            lookups = lookups_behind(unanswered, read_failed_lookups(seal)) if unanswered else []
+        if lookups and not values.keys() >= set(names):
+            raise LabError(advise_stand_in(lookups, self.lab.file))
+        return values
 
     def _obstacle(self, task: TaskResult, blocked: Sequence[Refusal], failed_lookups: Sequence[str]) -> str:
         if failed_lookups:

@@ -73,7 +73,7 @@ def test_the_stand_in_answers_in_up_in_a_load_and_in_the_playbook_of_a_run(tmp_p
     stand_ins = {"secrets": {"Licence": "zq-licence", "Misspelt": "zq-unused"}}
     with_stand_in = CLUSTER | {"twin": CLUSTER["twin"] | {"stand_ins": stand_ins}}
     try:
-        assert "twin.stand_ins.secrets" in call(tmp_path, "up", status=2)
+        assert "twin.stand_ins.secrets" in call(tmp_path, "up", status=(2, 12))
         (tmp_path / "inventories/site/cluster.yml").write_text(yaml.safe_dump(with_stand_in))
         deployed = call(tmp_path, "up")
         call(tmp_path, "down", "--keep")

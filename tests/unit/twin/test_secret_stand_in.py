@@ -19,6 +19,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import parse_cluster
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.twin_hosts import twin_lab
@@ -254,6 +255,18 @@ def test_a_variable_of_a_load_has_the_value_that_the_playbooks_get(repository):
     assert repository.twin(True, []).look_up(["db_password"]) == {
         "db_password": make_up("secret/data/db:password")
     }
+
+
+@pytest.mark.slow
+def test_a_variable_of_a_load_whose_lookup_fails_names_the_key(repository):
+    with pytest.raises(LabError, match=r"set twin\.stand_ins\.secrets"):
+        repository.twin(False, []).look_up(["vault"])
+
+
+@pytest.mark.slow
+def test_a_variable_that_is_only_undefined_gets_no_advice_on_secrets(repository):
+    repository.write("host_vars/web1.yml", "word: \"{{ lookup('onepassword', 'a', errors='ignore') }}x\"")
+    assert set(repository.twin(False, []).look_up(["word", "undefined"])) == {"word"}
 
 
 def values_with(given=None):
