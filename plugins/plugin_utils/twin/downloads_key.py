@@ -49,7 +49,8 @@ def _meaning(text: str) -> tuple[set[str], Any]:
 
 def _edits(text: str, host: str, comment: str) -> Iterator[str]:
     """Yield texts that may list the host, the best first. The caller checks what each one means."""
-    twin = _value_of("twin", yaml.compose(text, yaml.SafeLoader))
+    document = yaml.compose(text, yaml.SafeLoader)
+    twin = _value_of("twin", document) if document else None
     if not isinstance(twin, yaml.MappingNode):
         return
     hosts = _value_of(KEY, twin)
@@ -64,7 +65,7 @@ def _edits(text: str, host: str, comment: str) -> Iterator[str]:
         end = hosts.end_mark.index
         items = f"[{text[start:end]}, {plain}]" if hosts.value else f" [{plain}]"
         yield text[:start] + items + text[end:]
-    elif hosts.flow_style:
+    elif isinstance(hosts, yaml.CollectionNode) and hosts.flow_style:
         item = quoted if twin.flow_style else plain  # the file may be JSON
         if hosts.value:
             yield _inserted(text, hosts.value[-1].end_mark.index, f", {item}")

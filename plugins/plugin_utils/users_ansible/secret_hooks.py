@@ -141,7 +141,8 @@ def _open_mappings(values: SecretValues) -> None:
         return read_any
 
     # Before 2.13, Ansible's native environment inherits only from Jinja's.
-    for environment in (_templating_class("AnsibleEnvironment"), jinja2.Environment):
+    environments: list[Any] = [_templating_class("AnsibleEnvironment"), jinja2.Environment]
+    for environment in environments:
         environment.getattr = with_any_field(environment.getattr, is_attribute=True)
         environment.getitem = with_any_field(environment.getitem, is_attribute=False)
 

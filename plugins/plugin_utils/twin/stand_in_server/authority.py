@@ -66,7 +66,7 @@ class Issuer:
         for extension in (
             x509.SubjectKeyIdentifier.from_public_key(request.public_key()),
             x509.SubjectAlternativeName(list(map(_alternative_name, names))),
-            x509.ExtendedKeyUsage([x509.ExtendedKeyUsageOID.SERVER_AUTH]),
+            x509.ExtendedKeyUsage([x509.oid.ExtendedKeyUsageOID.SERVER_AUTH]),
         ):
             builder = builder.add_extension(extension, critical=False)
         return f"{_pem(builder.sign(self._key, hashes.SHA256()))}\n{_pem(self._certificate)}"
