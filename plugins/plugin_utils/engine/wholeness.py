@@ -74,8 +74,9 @@ def await_whole(run: Run, hosts: Hosts, user: User) -> None:
     plan = run.plan
     maps = RunMaps.read(run.folder)
     state = run.state
-    is_too_late = run.now_s() > plan.duration_s + TOO_LATE_S and not state.asked_again
-    if not maps or state.ends_early or state.wall_s is not None or is_too_late:
+    if not maps or state.ends_early or state.wall_s is not None:
+        return
+    if run.now_s() > plan.duration_s + TOO_LATE_S and not state.asked_again:
         return
     # The timers of a unit that was still down after the first wait have not run since.
     have_timers_run = bool(
