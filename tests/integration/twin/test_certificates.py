@@ -112,7 +112,7 @@ ANNOUNCEMENT = """
 - hosts: web
   gather_facts: false
   tasks:
-    - {name: Announce it, uri: {url: "{{ webhook }}"}}
+    - {name: Announce it, uri: {url: "{{ webhook }}"}, changed_when: true}
 """
 CHAINS = {
     "debian.example.org": "/etc/letsencrypt/live/debian.example.org/fullchain.pem",
