@@ -46,6 +46,7 @@ class Simulation:
         self.labs = settings.get("labs", 3)
         self.stop_after = settings.get("stop_after")
         self.dice = random.Random(settings.get("seed", 0))
+        self.ends_next = settings.get("ends_next", lambda running: running[self.dice.randrange(len(running))])
         self.jobs = []
         shard = settings.get("shard", (1, 1))
         own = {"command": "grid", "selection": space.selection, "budget_s": 0.0, "min_episodes": 1}
@@ -72,7 +73,8 @@ class Simulation:
         while work.left_s() > 0 and not interrupted():
             while len(running) < self.labs and (job := work.next_job(running)):
                 running.append(job)
-            job = running.pop(self.dice.randrange(len(running)))
+            job = self.ends_next(running)
+            running.remove(job)
             self.jobs.append(job)
             assert in_copies == bool(job.remedy)
             work.record(job, self.outcome(job), None)

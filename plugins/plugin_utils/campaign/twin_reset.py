@@ -30,7 +30,7 @@ class DeployedSite(Protocol):
         """Return whether the deployed state is that of the present repository."""
 
     def switch_off(self) -> bool:
-        """End the hosts, and return whether they can boot from their deployed disks; else they stay on."""
+        """End the hosts if they can boot from their deployed disks; returns whether they are off."""
 
     def boot(self) -> str:
         """Boot from the deployed disks; returns why there are none. Raises LabError or OSError."""

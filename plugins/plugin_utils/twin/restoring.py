@@ -129,7 +129,7 @@ class Restorer:
         return [address for address in self.floating_addresses if address in held]
 
     def switch_off(self) -> bool:
-        """End the hosts if they can boot from their copies, and say whether. Raises LabError or OSError."""
+        """End the hosts if they can boot from copies; returns whether it has. Raises LabError or OSError."""
         if not self.disks or self._obstacle(DeployedState.read(self.folder)):
             return False
         self.disks.switch_off()

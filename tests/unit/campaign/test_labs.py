@@ -276,6 +276,20 @@ def test_no_lab_works_beside_a_job_that_runs_alone(tmp_path, monkeypatch):
         assert one[1] <= other[0] or not (one[2] or other[2])
 
 
+def test_a_job_that_runs_alone_is_offered_again_if_its_only_copy_cannot_be_switched_off(tmp_path):
+    @contextlib.contextmanager
+    def open_lab(number, _user):
+        switch_off = give_up if number == 2 else lambda: None
+        yield SimpleNamespace(
+            check=lambda *_: {}, run=lambda _job: (Outcome(), number), switch_off=switch_off
+        )
+
+    script = Script(tmp_path, "passes")
+    script.open_lab = open_lab
+    script.next_job = lambda *_: Job("passes", {}, None, RunOptions(runs_alone=True))
+    assert script.run(2, in_copies=True).labs == {3}
+
+
 def test_the_work_learns_that_a_lab_needs_a_reset_after_a_failure(tmp_path, monkeypatch):
     def next_job(_running, needs_reset):
         asked.append(needs_reset)

@@ -32,6 +32,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.g
     CellResult,
     CellState,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.plan_words import plan_words
 from ansible_collections.foundation.testbed.tests.support.simulated_grid import Simulation, plan_of, space_of
 from ansible_collections.foundation.testbed.tests.support.simulated_site import site
 from hypothesis import given
@@ -124,10 +125,21 @@ def test_a_measurement_explains_no_cell_as_it_is_never_repeated():
     assert grid.cell("web/nginx", "crashed").state == CellState.FAILED
 
 
-@pytest.mark.parametrize("seed", range(8))
-def test_a_grid_waits_for_a_running_repeat_that_another_cell_has_made_needless(seed):
-    grid = grid_with(seed=seed, labs=2)
-    assert grid.summary.findings[0].fix.has_held
+def test_a_grid_waits_for_a_running_repeat_that_another_cell_has_made_needless():
+    space = space_of(only=["nginx", "crashed", "OOM kill"])
+
+    def turn(job):
+        """Let the later cell fail first, and its repeat end last."""
+        if job.remedy or "memory" not in plan_words(plan_of(job), space):
+            return 1
+        return 2 if job.about.trial.purpose == "recheck" else 0
+
+    def changed(said, job):
+        is_cell = not job.remedy and job.about.trial.purpose != "measure"
+        return STAYS_DOWN if is_cell and "nginx" in said else {}
+
+    grid = Simulation(space, changed=changed, labs=2, ends_next=lambda running: min(running, key=turn))
+    assert [job.about.trial.purpose for job in grid.runs("memory")] == ["cell", "recheck"]
 
 
 def test_a_remedy_that_overrides_its_package_is_offered_with_a_warning(monkeypatch):

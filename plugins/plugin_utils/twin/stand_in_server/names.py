@@ -143,7 +143,7 @@ def forwards_of(patterns: Sequence[str]) -> str:
 
 
 def _replace(path: Path, text: str) -> bool:
-    """Give a file a text at one stroke; returns whether it had another."""
+    """Replace a file atomically; returns whether it changed."""
     if path.exists() and path.read_text(encoding="utf-8") == text:
         return False
     fresh = path.with_suffix(".new")
