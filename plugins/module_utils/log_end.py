@@ -11,7 +11,7 @@ import json
 import zlib
 from typing import Literal
 
-GapCause = Literal["rotated", "volatile", "not_stored", "suppressed", "at_rate_limit"]
+GapCause = Literal["rotated", "volatile", "not_stored", "suppressed", "at_rate_limit", "unreadable"]
 GAP_PREFIX = "# gap in the log: "
 END_PREFIX = "# end of the log"
 

@@ -5,11 +5,16 @@
 from __future__ import annotations
 
 import contextlib
+from collections import deque
 from collections.abc import Sequence
+from itertools import starmap
 from pathlib import Path
 from typing import Any
 
-from ..linux import journal
+from ..linux import engine_containers, journal
+from ..linux.container_streams import log_lines
+from ..linux.container_units import booted_wall_s
+from .container_watch import as_in_journal
 from .site_survey import addresses
 
 HOSTS_FILE = Path("/etc/hosts")
@@ -28,7 +33,11 @@ def describe_boot(units: Sequence[str]) -> dict[str, Any]:
 
 def _journal_of(unit: str) -> list[str]:
     with contextlib.suppress(OSError):
-        text = b"".join(journal.text_blocks(["--boot", f"--unit={unit}", f"--lines={MAX_LINES}"]))
+        if container := engine_containers.named([unit]).get(unit):
+            lines = log_lines(container, round(booted_wall_s() * 1e9), follows=False)
+            text = b"".join(starmap(as_in_journal, deque(lines, MAX_LINES)))
+        else:
+            text = b"".join(journal.text_blocks(["--boot", f"--unit={unit}", f"--lines={MAX_LINES}"]))
         return [line[:MAX_LINE_LENGTH] for line in text.decode(errors="replace").splitlines()[-MAX_LINES:]]
     return []
 

@@ -17,8 +17,10 @@ from pathlib import Path
 from typing import Any
 
 from ..linux import journal, main_exits, memory_kills, service_units, unit_exits
+from ..linux.engine_containers import engine_of
 from ..linux.files import Lines
 from ..run_clock import RunClock
+from . import container_watch
 from .ledger import ASKED_AGAIN, Ledger
 
 MARKS = "marks.jsonl"
@@ -37,15 +39,16 @@ def current_boot() -> str:
     return BOOT_ID.read_text(encoding="ascii").strip().replace("-", "")
 
 
-def mark(clock: RunClock, with_units: bool = False) -> Mark:
-    """Return the present boot, time and counters; `with_units`, also what is running."""
+def mark(clock: RunClock, with_units: bool = False, containers: Sequence[str] = ()) -> Mark:
+    """Return the present boot, time and counters; `with_units`, also what runs, including `containers`."""
+    running = {**unit_exits.invocations(), **container_watch.invocations(containers)} if with_units else {}
     return {
         "boot": current_boot(),
         "mono_ns": time.monotonic_ns(),
         "t_s": round(clock.now_s(), 6),
         "memory": memory_kills.read_counters(),
         "journal": _journal_files(clock, only_active=not with_units),
-        **({"running": unit_exits.invocations()} if with_units else {}),
+        **({"running": running} if with_units else {}),
     }
 
 
@@ -92,11 +95,13 @@ def record_exits(
     if not units or any(event.get("event") == "exits" and "error" not in event for event in of_last_wait):
         return
     try:
-        marks = [*Lines(folder / MARKS).records(), mark(ledger.clock, with_units=True)]
+        marks = [*Lines(folder / MARKS).records(), mark(ledger.clock, with_units=True, containers=units)]
         ended_s = max((event["t_s"] for event in events if event.get("event") != "exits"), default=0.0)
         until_s = marks[-1]["t_s"] if until_now else ended_s
         noted = [main_exits.MainExit(**note) for note in Lines(folder / MAIN_EXITS).records()]
-        ledger.write("exits", **_findings(marks, noted, units, ledger.clock.start_wall_ns, since_s, until_s))
+        ends = container_watch.exits(folder, units, ledger.clock, since_s)
+        start_wall_ns = ledger.clock.start_wall_ns
+        ledger.write("exits", **_findings(marks, noted, units, start_wall_ns, since_s, until_s, ends))
     except (OSError, ValueError, LookupError, subprocess.SubprocessError) as error:
         ledger.write("exits", error=f"{type(error).__name__}: {error}")
 
@@ -108,6 +113,7 @@ def _findings(
     start_wall_ns: int,
     since_s: float,
     until_s: float,
+    of_containers: Sequence[Mark] = (),
 ) -> dict[str, Any]:
     names = _real_names(units, marks[-1]["running"])
     with contextlib.closing(unit_exits.newest_first(list(names))) as newest:
@@ -118,6 +124,7 @@ def _findings(
     properties = {unit: service_units.properties(unit, main_exits.PROPERTIES) for unit in without_cause}
     if ignoring := {unit: own for unit, own in properties.items() if main_exits.ignores_failure(own)}:
         exits = with_ignored_failures(entries, ignoring, noted)
+    exits = sorted([*exits, *of_containers], key=lambda one: one["at_s"]) if of_containers else exits
     during = limited(one for one in exits if one["at_s"] <= until_s)
     return {
         "until_s": until_s,
@@ -217,10 +224,13 @@ def oom_kills(marks: Sequence[Mark]) -> Iterator[Mark]:
 def unrecorded(marks: Sequence[Mark], units: Iterable[str], exits: Sequence[Mark]) -> list[str]:
     """Return the units whose first run in this boot has ended without an entry in the journal. Pure."""
     now = marks[-1]
-    before = next(each["running"] for each in marks if each["boot"] == now["boot"] and "running" in each)
+    first = next(each for each in marks if each["boot"] == now["boot"] and "running" in each)
+    before = first["running"]
     seen = {one["invocation"] for one in exits}
+    ended = [unit for unit in units if unit in before and now["running"].get(unit) != before[unit]]
     return [
         unit
-        for unit in units
-        if unit in before and before[unit] not in seen and now["running"].get(unit) != before[unit]
+        for unit in ended
+        if before[unit] not in seen
+        and not (engine_of(unit) and container_watch.is_explained(unit, first, now, exits))
     ]

@@ -10,14 +10,16 @@ import tarfile
 import time
 from collections.abc import Collection, Iterable
 from pathlib import Path
+from typing import Optional
 
 from ..linux.files import Lines
 from ..paths import AGENT_LOG, RUNS, packed_run, run_dir, unit_name
+from . import container_watch
 from .exits import MARKS
 from .heal import active_units
 from .ledger import OVER
 from .recover import read_program
-from .run_journal import RunJournal
+from .run_journal import RunJournal, write_log
 from .unit import SLACK_S
 
 KEEP_RUNS = 5
@@ -67,17 +69,24 @@ def pack(run: str, units: Iterable[str], log_paths: Iterable[str], since_wall_ns
     copies = {unit: logs / f"{unit}.log" for unit in units}
     try:
         for unit, copy in copies.items():
-            journal.copy(unit, copy)
+            if container_watch.has_log(folder, unit):
+                write_log(container_watch.log_of(folder, unit, since_wall_ns), copy)
+            else:
+                journal.copy(unit, copy)
         if not (folder / AGENT_LOG).exists():
             journal.copy(unit_name(run), logs / f"{unit_name(run)}.log", with_gaps=False)
         with tarfile.open(packed_run(run), "w:gz", compresslevel=1, format=tarfile.GNU_FORMAT) as archive:
-            archive.add(folder, arcname=".")
+            archive.add(folder, arcname=".", filter=_without_followed_logs)
             for name, path in archive_names(log_paths, [each.name for each in logs.iterdir()]).items():
                 if path.exists():
                     archive.add(path, arcname=f"logs/{name}")
     finally:
         for copy in copies.values():  # the node keeps several runs, and its disk may be small
             copy.unlink(missing_ok=True)
+
+
+def _without_followed_logs(entry: tarfile.TarInfo) -> Optional[tarfile.TarInfo]:
+    return None if entry.name == f"./{container_watch.LOGS}" else entry
 
 
 def _start_wall_ns(folder: Path, default: int) -> int:

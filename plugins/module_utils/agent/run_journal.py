@@ -11,7 +11,7 @@ from __future__ import annotations
 import contextlib
 import subprocess
 import zlib
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import chain
 from pathlib import Path
 from typing import Optional
@@ -35,15 +35,7 @@ class RunJournal:
 
     def copy(self, unit: str, target: Path, with_gaps: bool = True) -> None:
         """Write a unit's log, ending with its gaps and checksum. After an error, there is no such file."""
-        try:
-            checksum = 0
-            with target.open("wb") as file:
-                for block in self._blocks(unit, with_gaps):
-                    file.write(block)
-                    checksum = zlib.crc32(block, checksum)
-                file.write(line_with(checksum))
-        except (OSError, ValueError, LookupError, subprocess.SubprocessError):
-            target.unlink(missing_ok=True)  # the judge reports a missing log
+        write_log(self._blocks(unit, with_gaps), target)
 
     def _blocks(self, unit: str, with_gaps: bool) -> Iterator[bytes]:
         start = self._starting_at(self._since_s)
@@ -88,6 +80,19 @@ class RunJournal:
             return rate_limit.loss_in(
                 timed(entries, self._marks, self._start_wall_ns), unit, limit, self._since_s
             )
+
+
+def write_log(blocks: Iterable[bytes], target: Path) -> None:
+    """Write a log, ending with its checksum. After an error, there is no such file."""
+    try:
+        checksum = 0
+        with target.open("wb") as file:
+            for block in blocks:
+                file.write(block)
+                checksum = zlib.crc32(block, checksum)
+            file.write(line_with(checksum))
+    except (OSError, ValueError, LookupError, subprocess.SubprocessError):
+        target.unlink(missing_ok=True)  # the judge reports a missing log
 
 
 def file_gap(

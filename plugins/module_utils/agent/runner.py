@@ -22,7 +22,7 @@ from ..linux.files import Lines, sync, write_json
 from ..load.early_end import until_or_early_end
 from ..run_clock import TOO_LATE, RunClock
 from ..slowness import scaled
-from . import checking, enrolment, exits
+from . import checking, container_watch, enrolment, exits
 from .comeback import recover_from_outage
 from .cpu_readings import record_cpu
 from .helpers import Helpers, end
@@ -92,6 +92,7 @@ class Agent:
             faults = self._after_a_boot(faults)
         elif not self._arm():
             return 1
+        container_watch.follow(self.folder, self.program.get("containers", ()), self.clock)
         stopped = await self._live(faults)
         if stopped and service_units.stopping():  # the plan is resumed after the reboot
             self.ledger.write("stopped", reason="the node is shutting down")
@@ -237,7 +238,7 @@ class Agent:
             has_ended_early = await self._until(at_s) < at_s
             with contextlib.suppress(OSError, ValueError):
                 if self.program["systems"]:
-                    marks.append(exits.mark(self.clock, with_units=is_first))
+                    marks.append(exits.mark(self.clock, is_first, self.program.get("containers", ())))
                 is_first = False
             with contextlib.suppress(OSError, ValueError):
                 record_cpu(self.folder, self.ledger)
@@ -253,7 +254,9 @@ class Agent:
         """Sync the records to disk at regular intervals; disk errors are ignored."""
         while self.durable:
             await asyncio.sleep(SYNC_EVERY_S)
-            of_exits = (self.folder / exits.MARKS, self.folder / exits.MAIN_EXITS)
+            of_exits = [
+                self.folder / name for name in (exits.MARKS, exits.MAIN_EXITS, container_watch.EVENTS)
+            ]
             for path in (self.folder, self.ledger.path, self.samples.path, *of_exits):
                 with contextlib.suppress(OSError):
                     await asyncio.get_running_loop().run_in_executor(None, sync, path)

@@ -8,21 +8,25 @@
 from __future__ import annotations
 
 import contextlib
+import os
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from typing import Any, Optional
+from typing import Optional
 
 from ..checks.no_client import stopped_unit
-from ..linux import service_units
+from ..linux import engine_containers, service_units
+from ..linux.engine_containers import Container
 from ..linux.port_range import FIRST_RANDOM_PORT, widened_range
-from ..linux.sockets import TCP, UDP, UNIX, Socket, is_loopback, list_sockets
+from ..linux.processes import PROC
+from ..linux.sockets import TCP, UDP, UNIX, Socket, is_loopback, list_sockets, port_name
 from ..packets.addresses import announced_addresses
-from ..packets.flow_counters import MAX_FLOWS, Count, Counts, OwnEnds, counting
+from ..packets.flow_counters import MAX_FLOWS, Count, Counts, OwnEnds, counting, counting_within
+from . import container_look
+from .container_look import Entry, Lists
 from .named_ports import named_listeners
 from .site_survey import addresses
 from .socket_owners import Owner, Owners, wakeups
 
-Entry = dict[str, Any]
 ANY_ADDRESS = ("*", "0.0.0.0", "::")
 NO_OWNER = Owner("", "")
 
@@ -34,52 +38,134 @@ def look(units: Sequence[str], seconds: float, counts: bool, meanwhile: Callable
     """
     states = dict(zip(units, service_units.show(units)))
     owners = Owners({state.name: unit for unit, state in states.items()})
-    before = list_sockets()
-    owners.refresh()
-    listeners = [one for one in before if one.listens and owners.of_socket(one) and not _is_a_client(one)]
-    port_range = widened_range()
-    first_random_port = port_range[0] if port_range else FIRST_RANDOM_PORT
-    units_of_listeners = {one: (owners.of_socket(one) or NO_OWNER).unit for one in listeners}
-    named = named_listeners(units_of_listeners, first_random_port) if port_range else set()
-    fixed = [one for one in listeners if one.port < first_random_port or one in named]
-    own_ends = OwnEnds(
-        _ports(listeners, TCP), _ports(listeners, UDP), _ports(fixed, UDP), addresses() if counts else []
-    )
-    woken_before = wakeups(owners.pids) if counts else {}
+    containers = engine_containers.running()
+    own_addresses = addresses()
     with contextlib.ExitStack() as stack:
-        read = stack.enter_context(counting(own_ends)) if counts else None
+        host = _Watch(owners, _namespace_of(os.getpid()))
+        published = {(port.protocol, port.port) for container in containers for port in container.published}
+        inner = list(_watch_containers(containers, owners, host.namespace, stack))
+        if counts:
+            host.read = stack.enter_context(
+                counting(host.own_ends(own_addresses)._replace(published=published))
+            )
+            for sharing, watch in inner:
+                own_ends = watch.own_ends(container_look.addresses_of(sharing))
+                watch.read = stack.enter_context(counting_within(watch.within, own_ends))
+        woken_before = wakeups(owners.pids) if counts else {}
         began_s = time.monotonic()
         requests = meanwhile(seconds)
         took_s = time.monotonic() - began_s
-        counted = read() if read else Counts([], [], [])
-    after = list_sockets() if seconds else before
+        for watch in (host, *(watch for _sharing, watch in inner)):
+            watch.finish(has_waited=seconds > 0)
     owners.refresh()
     woken_after = wakeups(owners.pids) if counts else {}
     # A thread that ends takes its wakeups with it.
     woken = {pid: max(count - woken_before.get(pid, 0), 0) for pid, count in woken_after.items()}
-    still_there = {one.key for one in after}
-    lasting = [one for one in before if not one.listens and one.key in still_there]
-    listeners = [one for one in listeners if one.key in still_there]
-    main_programs = {unit: owners.of_pid(state.main_pid) for unit, state in states.items()}
-    lists: dict[str, Iterable[Entry]] = {
-        "listeners": [_listener(one, owners, main_programs, one in named) for one in listeners],
-        "dialed": _dialed(lasting, listeners, owners),
-        "accepted": _accepted(lasting, listeners),
-        "received": [_received(count) for count in counted.received],
-        "forwarded": [_received(count) for count in counted.forwarded],
-        "sent": _sent(counted.sent, [*before, *after], owners),
-        "local_calls": _local_calls(after, listeners, owners, woken),
+    first_pids = {container.unit: container.pid for container in containers}
+    main_programs = {
+        unit: owners.of_pid(first_pids.get(state.name, state.main_pid)) for unit, state in states.items()
     }
+    lists = host.lists(main_programs, woken)
+    if containers:
+        seen = [(sharing, watch.lists(main_programs, woken)) for sharing, watch in inner]
+        lists = container_look.join(lists, seen, own_addresses)
     return {
         **{name: _unique(entries) for name, entries in lists.items()},
         "seconds": round(took_s, 3),
         "requests": requests,
-        "addresses": addresses(),
+        "addresses": [*addresses(), *container_look.addresses_of(containers)],
         "announced": [str(address.ip) for address in announced_addresses()],
-        "port_range": port_range,
+        "port_range": widened_range(),
         "running": [unit for unit in units if not stopped_unit([unit])],
         "abandoned": [unit for unit, state in states.items() if state.is_abandoned],
     }
+
+
+class _Watch:
+    """The sockets of one network `namespace` before and after a look, and what was counted meanwhile.
+
+    `within` is the command that enters the namespace; the host's own needs none.
+    """
+
+    def __init__(self, owners: Owners, namespace: int, within: Sequence[str] = ()):
+        self.namespace = namespace
+        self.within = within
+        self.read: Callable[[], Counts] = lambda: Counts([], [], [])
+        self._owners = owners
+        self._counted = self.read()
+        self._before = list_sockets(within)
+        self._after = self._before
+        owners.refresh()
+        listening = (one for one in self._before if one.listens and not _is_a_client(one))
+        self._listeners = [one for one in listening if owners.of_socket(one)]
+        port_range = widened_range()
+        first_random_port = port_range[0] if port_range else FIRST_RANDOM_PORT
+        units = {one: (owners.of_socket(one) or NO_OWNER).unit for one in self._listeners}
+        self._named = named_listeners(units, first_random_port) if port_range else set()
+        self._fixed = [one for one in self._listeners if one.port < first_random_port or one in self._named]
+
+    def own_ends(self, own_addresses: Sequence[str]) -> OwnEnds:
+        """Return where the namespace listens."""
+        listeners = self._listeners
+        return OwnEnds(
+            _ports(listeners, TCP), _ports(listeners, UDP), _ports(self._fixed, UDP), own_addresses
+        )
+
+    def finish(self, has_waited: bool) -> None:
+        """Read the counters, and list the sockets again."""
+        self._counted = self.read()
+        if has_waited:
+            self._after = list_sockets(self.within)
+
+    def lists(self, main_programs: Mapping[str, Optional[Owner]], woken: Mapping[int, int]) -> Lists:
+        """Return the listeners and the calls."""
+        owners = self._owners.among({pid for pid in self._owners.pids if self._has(pid)})
+        still_there = {one.key for one in self._after}
+        lasting = [one for one in self._before if not one.listens and one.key in still_there]
+        listeners = [one for one in self._listeners if one.key in still_there]
+        sent = _sent(self._counted.sent, [*self._before, *self._after], owners)
+        if self.within and (only_owner := owners.only_owner()):
+            sent = (call if call["unit"] else {**call, **only_owner._asdict()} for call in sent)
+        return {
+            "listeners": [
+                _listener(one, self._owners, main_programs, one in self._named) for one in listeners
+            ],
+            "dialed": list(_dialed(lasting, listeners, self._owners)),
+            "accepted": list(_accepted(lasting, listeners)),
+            "received": [_received(count) for count in self._counted.received],
+            "forwarded": [_received(count) for count in self._counted.forwarded],
+            "sent": list(sent),
+            "local_calls": list(_local_calls(self._after, listeners, self._owners, woken)),
+        }
+
+    def _has(self, pid: int) -> bool:
+        """Return whether a process is in the namespace. One that has ended counts for the host."""
+        return _namespace_of(pid) in (self.namespace, *([] if self.within else [0]))
+
+
+def _watch_containers(
+    containers: Sequence[Container], owners: Owners, of_host: int, stack: contextlib.ExitStack
+) -> Iterator[tuple[list[Container], _Watch]]:
+    """Yield the containers of each further network namespace, which stays open even if they end."""
+    by_namespace: dict[int, list[Container]] = {}
+    for container in containers:
+        by_namespace.setdefault(_namespace_of(container.pid), []).append(container)
+    for namespace, sharing in by_namespace.items():
+        if namespace not in (of_host, 0):
+            try:
+                held = stack.enter_context((PROC / str(sharing[0].pid) / "ns/net").open("rb", buffering=0))
+            except OSError:
+                continue
+            within = ["nsenter", f"--net={PROC}/{os.getpid()}/fd/{held.fileno()}"]
+            yield sharing, _Watch(owners, namespace, within)
+
+
+def _namespace_of(pid: int) -> int:
+    """Return the number of a process's network namespace; 0 if the process has ended."""
+    try:
+        return (PROC / str(pid) / "ns/net").stat().st_ino
+    except OSError:
+        return 0
 
 
 def _unique(entries: Iterable[Entry]) -> list[Entry]:
@@ -93,11 +179,6 @@ def _is_a_client(listener: Socket) -> bool:
 
 def _ports(listeners: Sequence[Socket], protocol: str) -> set[int]:
     return {listener.port for listener in listeners if listener.protocol == protocol}
-
-
-def port_name(protocol: str, port: int) -> str:
-    """Return a port as the map shows it: `5432` for TCP, and else such as `53/udp`."""
-    return str(port) if protocol == TCP else f"{port}/{protocol}"
 
 
 def _listener(

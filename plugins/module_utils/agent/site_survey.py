@@ -16,6 +16,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from ..linux import engine_containers
+from ..linux.container_units import booted_wall_s
+from ..linux.engine_containers import STARTERS, engine_of
 from ..linux.processes import of_units
 from ..linux.service_units import systemctl
 from ..linux.socket_activation import AT_BOOT
@@ -40,6 +43,7 @@ def survey(named: Sequence[str]) -> dict[str, Any]:
     if listing.returncode:
         raise RuntimeError(f"systemctl list-units: {listing.stderr.strip()}")
     loaded = [unit["unit"] for unit in json.loads(listing.stdout) if unit["load"] == "loaded"]
+    loaded += dict.fromkeys(one.unit for one in engine_containers.containers() if not one.owner)
     enrolled_s = ENROLMENT.stat().st_mtime
     of_image = UNITS_OF_IMAGE.read_text(encoding="utf-8").split() if UNITS_OF_IMAGE.exists() else []
     existing = {name: unit for name, unit in zip(named, show(named)) if unit["LoadState"] != "not-found"}
@@ -73,11 +77,15 @@ def _facts(unit: Properties, enrolled_s: float, of_image: Sequence[str]) -> dict
     is_enabled = unit.get("UnitFileState", "").startswith(AT_BOOT)
     booted_s = time.time() - time.monotonic()
     # After a reboot, every unit has started later than the enrolment.
-    was_started = booted_s + _started_s(unit) > enrolled_s and not (is_enabled and _init_is_newer(enrolled_s))
+    was_started = booted_s + _started_s(unit) > enrolled_s and not (
+        is_enabled and booted_wall_s() > enrolled_s
+    )
     is_running = unit["SubState"] == "running"
     is_in_use = is_running or unit["SubState"] == "listening"
     is_wanted = was_started or unit["Id"] in of_image
-    if unit.get("Result", "success") != "success":  # it may have failed at a boot, and not run since
+    if engine_of(unit["Id"]):  # a host starts without any container
+        is_wanted = True
+    elif unit.get("Result", "success") != "success":  # it may have failed at a boot, and not run since
         is_wanted = is_wanted or _has_newer_file(_places(unit), enrolled_s)
     return {
         "name": unit["Id"],
@@ -87,20 +95,13 @@ def _facts(unit: Properties, enrolled_s: float, of_image: Sequence[str]) -> dict
         "is_one_shot": unit.get("Type") == "oneshot",
         "is_transient": unit.get("Transient") == "yes",
         "file_state": unit.get("UnitFileState", ""),
-        "is_triggered": bool(unit.get("TriggeredBy")),
+        "is_triggered": bool(unit.get("TriggeredBy")) and unit["Id"] not in STARTERS.values(),
         "sockets": [name for name in unit.get("TriggeredBy", "").split() if name.endswith(".socket")],
         "starts_instances": unit.get("Accept") == "yes",
         "is_of_package": unit.get("FragmentPath", "").startswith(FOLDERS_OF_PACKAGES),
         "programs": sorted({process.name for process in of_units([unit["Id"]])}) if is_running else [],
         "is_touched": is_wanted or (is_in_use and _has_newer_file(_places(unit), enrolled_s)),
     }
-
-
-def _init_is_newer(than_s: float) -> bool:
-    """Return whether this host has booted since then. A container shares the uptime of its hypervisor."""
-    ticks = int(Path("/proc/1/stat").read_text(encoding="utf-8").rpartition(")")[2].split()[19])
-    age_s = time.clock_gettime(time.CLOCK_BOOTTIME) - ticks / os.sysconf("SC_CLK_TCK")
-    return time.time() - age_s > than_s
 
 
 def _places(unit: Properties) -> Iterator[Path]:

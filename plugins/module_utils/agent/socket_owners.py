@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 import contextlib
+import copy
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from typing import NamedTuple, Optional
 
 from ..linux import processes
@@ -61,6 +62,18 @@ class Owners:
             for uid in _status(f"{pid}", r"^Uid:(?:\s+\d+){3}\s+(\d+)"):
                 owners.setdefault(uid, []).extend(filter(None, [self.of_pid(pid)]))
         return {uid: own[0] for uid, own in owners.items() if uid and len({one.unit for one in own}) == 1}
+
+    def among(self, pids: Collection[int]) -> Owners:
+        """Return the owners of only some processes, such as those in one network namespace."""
+        part = copy.copy(self)
+        part._by_pid = {pid: process for pid, process in self._by_pid.items() if pid in pids}
+        return part
+
+    def only_owner(self) -> Optional[Owner]:
+        """Return the owner of the oldest process, if all are in one unit."""
+        if len({process.unit for process in self._by_pid.values()}) != 1:
+            return None
+        return self.of_pid(min(self._by_pid.values(), key=lambda process: process.start).pid)
 
     def pids_of(self, unit: str) -> list[int]:
         """Return the processes of a unit."""

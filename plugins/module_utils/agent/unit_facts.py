@@ -9,18 +9,21 @@ settings on restarts that packages ship.
 from __future__ import annotations
 
 import contextlib
+import os
 import re
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from ..linux import service_units
+from ..linux import engine_containers, service_units
+from ..linux.engine_containers import STARTERS, Container
 
 PROPERTIES = (
     "Id", "Restart", "RestartPreventExitStatus", "StartLimitBurst", "StartLimitIntervalUSec", "UnitFileState",
     "InactiveExitTimestampMonotonic", "TriggeredBy", "Requires", "BindsTo", "PartOf", "FragmentPath",
     "DropInPaths", "RestartUSec",
 )  # fmt: skip
+STARTER_PROPERTIES = ("Id", "UnitFileState", "InactiveExitTimestampMonotonic")
 PACKAGE_FOLDERS = ("/lib/systemd/system/", "/usr/lib/systemd/system/")
 MAX_SHIPPED_LINES = 20
 MAX_LINE_LENGTH = 100
@@ -45,7 +48,25 @@ def _describe_unit(unit: str) -> dict[str, Any]:
     properties = service_units.properties(unit, PROPERTIES)
     files = [properties.get("FragmentPath", ""), *properties.get("DropInPaths", "").split()]
     shipped = {name: shipped_lines(Path(name)) for name in files if name.startswith(PACKAGE_FOLDERS)}
-    return {**properties, "shipped": shipped}
+    container = engine_containers.named([unit]).get(unit)
+    return {**properties, "shipped": shipped, "container": container and _describe_container(container)}
+
+
+def _describe_container(container: Container) -> dict[str, Any]:
+    compose = container.compose or {}
+    folder = compose.get("project.working_dir", "")
+    files = filter(None, compose.get("project.config_files", "").split(","))
+    return {
+        "name": container.name,
+        "policy": container.policy,
+        "max_retries": container.max_retries,
+        "restarts": container.restarts,
+        "status": container.status,
+        "compose_service": compose.get("service", ""),
+        "compose_folder": folder,
+        "compose_files": [os.path.normpath(Path(folder, name)) for name in files],
+        "starter": service_units.properties(STARTERS[container.engine], STARTER_PROPERTIES),
+    }
 
 
 def shipped_lines(unit_file: Path) -> list[str]:

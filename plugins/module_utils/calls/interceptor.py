@@ -25,6 +25,7 @@ _COPIED_BYTES = 4096
 _QUEUE_LENGTH = 8192
 _AT_ONCE = 64
 _LOOK_S = 0.02
+_FORWARD_HOOK = 2
 _OUTPUT_HOOK = 3
 
 
@@ -44,6 +45,7 @@ class Interceptor(threading.Thread):
         """Whether it has come to its end without an error, and left no connection that has lost bytes."""
         self._action = program["action"]
         self._delay_s = program.get("delay", 0.0)
+        self._callees = {address for own in program["callees"].values() for address in own}
         self._end_s = end_s
         self._kill = kill
         self._held: list[int] = []
@@ -100,7 +102,10 @@ class Interceptor(threading.Thread):
         attributes = netlink.attributes(message[20:])
         packet_id, _protocol, hook = struct.unpack_from("!IHB", attributes[netlink.PACKET_HEADER])
         segment = segments.parse(attributes.get(netlink.PAYLOAD, b""))
-        fate = self.trap.take(segment, hook == _OUTPUT_HOOK, time.monotonic()) if segment else PASS
+        fate = PASS
+        if segment:
+            is_from_container = hook == _FORWARD_HOOK and segment.target.address in self._callees
+            fate = self.trap.take(segment, hook == _OUTPUT_HOOK or is_from_container, time.monotonic())
         if fate == HOLD:
             self._held.append(packet_id)
         else:

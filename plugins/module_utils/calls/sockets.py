@@ -10,6 +10,7 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
+from ..linux import engine_containers
 from .segments import End
 
 _TIME_WAIT = "06"
@@ -22,10 +23,14 @@ def listening_ports() -> list[int]:
 
 
 def is_open(local: End, remote: End) -> bool:
-    """Return whether a connection can still send or receive."""
+    """Return whether a connection of this node, or of one of its containers, can still send or receive."""
+    owners = (
+        one for one in engine_containers.running() if local.address in (net.address for net in one.networks)
+    )
+    process = next((str(container.pid) for container in owners), "self")
     return any(
         own.endswith(_as_listed(local)) and other.endswith(_as_listed(remote)) and state != _TIME_WAIT
-        for own, other, state in _sockets()
+        for own, other, state in _sockets(process)
     )
 
 
@@ -33,9 +38,9 @@ def _as_listed(end: End) -> str:
     return f"{int.from_bytes(socket.inet_aton(end.address), sys.byteorder):08X}:{end.port:04X}"
 
 
-def _sockets() -> Iterator[list[str]]:
+def _sockets(process: str = "self") -> Iterator[list[str]]:
     """Yield both ends and the state of each socket. One for IPv6 may have mapped IPv4 addresses."""
     for name in ("tcp", "tcp6"):
         with contextlib.suppress(FileNotFoundError):
-            for line in Path("/proc/net", name).read_text(encoding="ascii").splitlines()[1:]:
+            for line in Path("/proc", process, "net", name).read_text(encoding="ascii").splitlines()[1:]:
                 yield line.split()[1:4]

@@ -4,18 +4,21 @@
 
 The copy is that of the overlay's upper folder, with its whiteouts and attributes. It lies beside the node's
 disk, where the node cannot reach it. A restore that was cut short is finished before the node boots again.
+The stores of Docker and Podman have a second copy, without the layers of their images (`image_layers.py`).
 """
 
 from __future__ import annotations
 
 import os
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Optional
 
 from ..lab.command import LabError, run
 from ..lab.paths import NodePaths
+from ..lab.root_files import is_plain
 from ..paths import AGENT, ENROLMENT, RUNS
+from . import image_layers
 from .changed_files import copy_attributes, find_changes
 
 STAYING = (AGENT.parent, RUNS, ENROLMENT.with_name("lock.json"))
@@ -45,6 +48,7 @@ class DeployedDisk:
     def __init__(self, paths: NodePaths):
         self._paths = paths
         self._copy = paths.home / "deployed"
+        self._stores = paths.home / "deployed-stores"
         self._mark = paths.home / "restoring"
         self._restored = paths.home / "restored"
         self._scratch = paths.home / "scratch"
@@ -57,13 +61,36 @@ class DeployedDisk:
         """Remove the copy, and what a kill has left of one; raises LabError or OSError."""
         self.forget_restore()
         self._drop(self._copy)
+        self._drop(self._stores)
 
     def keep(self) -> None:
         """Copy the files of a node that is frozen and has no copy; raises LabError or OSError."""
+        if self._paths.stores.exists():
+            self._keep_stores()
         _copy(self._paths.upper, self._scratch)
-        if _is_plain(self._scratch, APT_CACHE):
+        if is_plain(self._scratch, APT_CACHE):
             _remove(self._scratch / APT_CACHE)
         self._scratch.rename(self._copy)
+
+    def _keep_stores(self) -> None:
+        """Copy the stores with a link in the place of each layer. Only a new layer is copied."""
+        stores = self._paths.stores
+        layers = self._paths.layers
+        own = image_layers.own_layers(stores)
+        in_use = {*own, *image_layers.linked_layers(stores)}
+        layers.mkdir(exist_ok=True)
+        for unused in [path for path in layers.iterdir() if path.name not in in_use]:
+            self._drop(unused)
+        for name, folder in own.items():
+            if not (layers / name).exists():
+                _copy(stores / folder, self._scratch)
+                self._scratch.rename(layers / name)
+        self._scratch.mkdir()
+        _copy_paths(stores, list(_all_but(stores, set(own.values()))), self._scratch)
+        for name, folder in own.items():
+            (self._scratch / folder).parent.mkdir(parents=True, exist_ok=True)
+            (self._scratch / folder).symlink_to(image_layers.LAYERS_IN_NODE / name)
+        self._scratch.rename(self._stores)
 
     def share_with(self, other: NodePaths) -> None:
         """Give another node the same copy. Hard links save the space, as no copy is changed in place."""
@@ -71,17 +98,19 @@ class DeployedDisk:
         # No link leads from one mount to another, and a lab's folder may be a mount of itself.
         common = os.path.commonpath([self._copy.resolve(), other.home.resolve()])
         on_one_mount = ["unshare", "--mount", "sh", "-ec", 'mount --bind "$0" "$0"; exec "$@"', common]
-        try:
-            _copy(self._copy, target._scratch, "--link", within=on_one_mount)
-        except LabError:  # they lie on different file systems
-            _remove(target._scratch)
-            _copy(self._copy, target._scratch)
-        target._scratch.rename(target._copy)
+        of_containers = [self._paths.layers, self._stores] if self._stores.exists() else []
+        for folder in (*of_containers, self._copy):
+            try:
+                _copy(folder, target._scratch, "--link", within=on_one_mount)
+            except LabError:  # they lie on different file systems
+                _remove(target._scratch)
+                _copy(folder, target._scratch)
+            target._scratch.rename(other.home / folder.name)
 
     def replace_files(self, files: Mapping[str, Optional[str]]) -> None:
         """Give files of the copy other texts, or remove those with None; raises LabError or OSError."""
         for name, text in files.items():
-            if _is_plain(self._copy, Path(name).parent):
+            if is_plain(self._copy, Path(name).parent):
                 (self._copy / name).unlink(missing_ok=True)
             elif text is not None:
                 raise LabError(f"/{Path(name).parent} is no folder on {self._paths.home.name}")
@@ -103,20 +132,11 @@ class DeployedDisk:
     def finish(self) -> None:
         """Undo the changes of a node, whose root must not be mounted; raises LabError or OSError."""
         upper = self._paths.upper
-        upper.mkdir(exist_ok=True)
-        staying = [path.relative_to("/") for path in STAYING]
         since_ns = self._last_restore_ns()
-        changes = find_changes(self._copy, upper, since_ns, staying)
-        if len(changes.stale) + len(changes.missing) > MAX_PATHS:
-            since_ns = None
-            changes = find_changes(self._copy, upper, since_ns, staying)
-        _remove(self._paths.work, *(upper / path for path in changes.stale))
-        if changes.missing:  # in one command, which keeps their hard links
-            missing = map(str, changes.missing)
-            run([*_TIED, "env", f"--chdir={self._copy}", *_COPY, "--parents", "--", *missing, str(upper)])
-        for folder in changes.folders:
-            if (upper / folder).lstat().st_ctime_ns >= (since_ns or 0):
-                copy_attributes(self._copy / folder, upper / folder)
+        if self._stores.exists():
+            _restore(self._stores, self._paths.stores, since_ns)
+        _restore(self._copy, upper, since_ns, [path.relative_to("/") for path in STAYING])
+        _remove(self._paths.work)
         self._paths.work.mkdir()
         if self._paths.disk_image.exists():  # or a power cut in the next run could lose deployed files
             run(["sync", "--file-system", str(upper)])
@@ -137,10 +157,32 @@ class DeployedDisk:
             _remove(self._scratch)
 
 
-def _is_plain(root: Path, relative: Path) -> bool:
-    """Return whether a path exists below a root, without a symbolic link on the way."""
-    steps = [root / step for step in (*reversed(relative.parents), relative)]
-    return all(not step.is_symlink() and step.exists() for step in steps)
+def _restore(copy: Path, root: Path, since_ns: Optional[int], staying: Sequence[Path] = ()) -> None:
+    """Make a tree equal to its copy again."""
+    root.mkdir(exist_ok=True)
+    changes = find_changes(copy, root, since_ns, staying)
+    if len(changes.stale) + len(changes.missing) > MAX_PATHS:
+        since_ns = None
+        changes = find_changes(copy, root, since_ns, staying)
+    _remove(*(root / path for path in changes.stale))
+    _copy_paths(copy, changes.missing, root)
+    for folder in changes.folders:
+        if (root / folder).lstat().st_ctime_ns >= (since_ns or 0):
+            copy_attributes(copy / folder, root / folder)
+
+
+def _all_but(root: Path, left_out: Collection[Path]) -> Iterator[Path]:
+    """Yield as few paths below a root as have all of its files, apart from some folders."""
+    above = {parent for path in left_out for parent in path.parents}
+    for folder in above | {Path()}:
+        paths = (path.relative_to(root) for path in (root / folder).iterdir())
+        yield from (path for path in paths if path not in above and path not in left_out)
+
+
+def _copy_paths(source: Path, paths: Sequence[Path], target: Path) -> None:
+    """Copy some paths in one command, which keeps their hard links."""
+    if paths:
+        run([*_TIED, "env", f"--chdir={source}", *_COPY, "--parents", "--", *map(str, paths), str(target)])
 
 
 def _copy(source: Path, target: Path, *options: str, within: Sequence[str] = ()) -> None:

@@ -19,7 +19,8 @@ from ..lab.node_spec import NodeSpec
 from ..lab.paths import LabPaths
 from ..lab.site_network import SiteNetwork
 from ..lab.ssh_greeting import answers_ssh
-from . import apparmor, kernel_limits, shared_mount
+from ..shortfall import joined
+from . import apparmor, kernel_limits, kernel_modules, shared_mount
 from .node import Node
 from .shared_disk import SharedDisk
 from .twin_state import TwinState, files_in_lab
@@ -100,6 +101,7 @@ class Lab:
         began = time.monotonic()
         if change.start:
             kernel_limits.require(len(specs), len(change.start) - len(change.remove))
+            _require_modules(specs)
         try:
             if not standing:  # a mount over the folder would hide those of existing nodes
                 shared_mount.ensure(self.paths.home)
@@ -133,6 +135,7 @@ class Lab:
         Raises LabError or OSError, and then leaves nothing.
         """
         kernel_limits.require(len(specs), len(specs))
+        _require_modules(specs)
 
         def create(spec: NodeSpec) -> None:
             files = files_in_lab(spec, self.paths.testbed_id, is_monitored)
@@ -259,6 +262,12 @@ class Lab:
             return
         for name in made:
             Node(self.paths, name).destroy()
+
+
+def _require_modules(specs: Sequence[NodeSpec]) -> None:
+    runs_containers = any(spec.site and spec.site.runs_containers for spec in specs)
+    if runs_containers and (shortfalls := kernel_modules.shortfalls()):
+        raise LabError(joined(shortfalls))
 
 
 def _last_words(node: Node) -> str:

@@ -25,7 +25,7 @@ from ..lab.site_network import ContainerLinks
 from ..lab.site_node import SiteNode
 from ..node_names import node_label
 from ..paths import CONTAINER, CONTAINER_IMAGES, SHARED_VOLUMES
-from . import apparmor, disk, freezer, processors
+from . import apparmor, disk, freezer, nesting, processors
 from .deployed_disk import DeployedDisk
 from .disk_limit import DiskLimit, can_limit
 from .shared_disk import SharedDisk
@@ -78,6 +78,8 @@ class Node:
         files = identity_files(spec, authorized_key, hosts)
         if spec.site and not spec.site.is_observer:
             files |= site_server.stand_in_files(site_server.machine_network_keys())
+        if spec.site and spec.site.runs_containers:
+            files |= site_server.guard_files()
         for name, (text, mode) in files.items():
             write_below(self.paths.root, name, text, mode)
         host_key = self.lab.host_key(self.name)
@@ -100,7 +102,9 @@ class Node:
 
     def _make_disk(self, spec: NodeSpec) -> None:
         bytes_per_inode = disk.BYTES_PER_INODE
-        if spec.site and spec.disk_bytes:
+        if spec.site and spec.site.runs_containers:
+            bytes_per_inode = disk.USUAL_BYTES_PER_INODE
+        elif spec.site and spec.disk_bytes:
             bytes_per_inode = disk.server_bytes_per_inode(spec.disk_bytes)
         disk.make(self.paths, spec.disk_bytes, bytes_per_inode)
         disk.mount(self.paths)
@@ -135,6 +139,10 @@ class Node:
         site = (self.made_from() or {}).get("site")
         return SiteNode.of(site) if site else None
 
+    def _runs_containers(self) -> bool:
+        site = self._site()
+        return site is not None and site.runs_containers
+
     def site_links(self) -> Optional[ContainerLinks]:
         """Return the links of a node in a twin; None in any other lab."""
         site = self._site()
@@ -149,6 +157,8 @@ class Node:
         if own := self._processors(limits):
             options.append(f"--cpu-affinity={','.join(map(str, own))}")
         nspawn = self._nspawn(*options, *site_server.NSPAWN_OPTIONS)
+        if self._runs_containers():
+            nspawn = nesting.nested(nspawn, self.paths)
         script = self.paths.home / "boot.sh"
         write_below(
             self.paths.home,
@@ -258,12 +268,13 @@ class Node:
                     f"--unit={self.unit}",
                     "--collect",
                     *unit_properties(limits, self.paths.console),
+                    *(["--property=DeviceAllow=/dev/console m"] if self._runs_containers() else []),
                     "--",
                     *self.boot_command(limits),
                 ]
             )
             return
-        self.group.create(limits)
+        self.group.create(limits, self._runs_containers())
         command = self.boot_command(limits)
         if self.group.takes_supervisor:
             command = ["sh", "-c", f'while "$@"; [ $? -eq {REBOOTED} ]; do :; done', "node", *command]

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Optional
 
-from ..containers import kernel_limits
+from ..containers import kernel_limits, kernel_modules
 from ..containers.node import Node
 from ..host import packages
 from ..lab import bridge, owner
@@ -38,6 +38,7 @@ class WantedLab:
     bridge: Optional[str] = None
     vm_image: Optional[str] = None
     vm_packages: Sequence[str] = ()
+    runs_containers: bool = False
 
     @property
     def paths(self) -> LabPaths:
@@ -77,6 +78,8 @@ def lab_notes(lab: WantedLab) -> Iterator[str]:
 def _container_shortfalls(lab: WantedLab) -> Iterator[Shortfall]:
     if not systemd_is_init():
         yield from _raised_by(NodeGroup(lab.testbed_id, lab.hosts[0]).require_controllers)
+    if lab.runs_containers:
+        yield from kernel_modules.shortfalls()
     if stopped := [name for name in lab.hosts if not Node(lab.paths, name).running()]:
         yield from kernel_limits.shortfalls(len(lab.hosts), len(stopped))
 

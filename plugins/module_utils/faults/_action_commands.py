@@ -14,6 +14,7 @@ from typing import Any, Optional
 from ..checks import executing
 from ..cluster_view import ClusterView
 from ..linux.files import read_all, read_json, sync, write_json
+from ..linux.service_units import start_command
 from ..oci.entering import enter_words
 from ..paths import AGENT, STATE, agent_python
 
@@ -101,10 +102,11 @@ def _insist(command: Sequence[str]) -> str:
 
 def _after_the_boot(record: Mapping[str, Any]) -> list[str]:
     """Return what hands an undo to systemd: a boot reverts faults before the network is up."""
+    units = [unit for unit, ran in record["undo"]["units"].items() if ran]
     properties = [
         "Type=oneshot", "After=network-online.target", "Restart=on-failure", f"RestartSec={AGAIN_S}",
         f"TimeoutSec={UNDO_S}", "StartLimitIntervalSec=infinity", f"StartLimitBurst={UNDO_S // AGAIN_S}",
-        *(f"ExecStartPost=systemctl start {unit}" for unit, ran in record["undo"]["units"].items() if ran),
+        *(f"ExecStartPost={' '.join(start_command(unit))}" for unit in units),
     ]  # fmt: skip
     words = (word.replace("$", "$$") for word in record["command"])
     return ["systemd-run", "--no-block", "--collect", *(f"--property={each}" for each in properties), *words]

@@ -15,6 +15,9 @@ from ..packets import nft, time_window
 from ..topology import part
 
 FAMILY = "inet"
+PRIORITY = -300
+AFTER_TRANSLATION = 290
+"""The priority at which a container's packets have the host's address and the published port."""
 
 
 def matches(protocol: Optional[str], ports: Sequence[int]) -> list[str]:
@@ -74,7 +77,10 @@ def ruleset(
             f"    {one}{what} counter name dropped_{way} drop\n" for way, what in rules_here for one in match
         )
         parts.append(f"  chain {_cut_chain(hook)} {{\n{rules}  }}")
-        parts.append(f"  chain {hook} {{\n    type filter hook {hook} priority -300; policy accept;\n  }}")
+        priority = AFTER_TRANSLATION if hook == "postrouting" else PRIORITY
+        parts.append(
+            f"  chain {hook} {{\n    type filter hook {hook} priority {priority}; policy accept;\n  }}"
+        )
     return f"table {FAMILY} {table} {{\n" + "\n".join(parts) + "\n}\n"
 
 
@@ -85,7 +91,8 @@ def _cut_chain(hook: str) -> str:
 def drops(direction: str, links: Optional[Sequence[str]]) -> dict[str, list[tuple[str, str]]]:
     """Return the rules of each chain, as the direction they count for and an nft match expression.
 
-    Where nodes forward packets, the links to the peers are cut too, for packets of all nodes.
+    Where nodes forward packets, the links to the peers are cut too, for packets of all nodes. In a full mesh,
+    the cut includes what a node passes on by itself, as to its containers.
     """
     out = [("out", "rt ip nexthop @peers")] if links is not None and direction != "in" else []
     into = [("in", "ether saddr @links")] if links and direction != "out" else []
@@ -94,6 +101,8 @@ def drops(direction: str, links: Optional[Sequence[str]]) -> dict[str, list[tupl
         "output": ([("out", "ip daddr @peers"), *out] if direction != "in" else []),
         "forward": [*into, *out],
     }
+    if links is None:
+        rules_by_hook.update(prerouting=rules_by_hook["input"], postrouting=rules_by_hook["output"])
     return {hook: rules for hook, rules in rules_by_hook.items() if rules}
 
 

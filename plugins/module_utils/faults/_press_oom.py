@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, Optional
 
-from ..linux import own_limits, processes, service_units
+from ..linux import engine_containers, own_limits, processes, service_units
 from ..linux.processes import Process
 from . import _load
 from ._press import NO_LIMIT, Press
@@ -57,7 +57,8 @@ class OomPress(Press):
     def before(self) -> dict[str, Any]:
         """Return the victim with its OOM score, and the unit with its memory limit."""
         (state,) = service_units.show([self.unit])
-        main = processes.read_process(state.main_pid) if state.main_pid else None
+        main_pid = service_units.server_pid(state)
+        main = processes.read_process(main_pid) if main_pid else None
         self.victim = main or next(iter(processes.of_units([self.unit])), None)
         self.own_group = group_of(self.unit)
         if self.own_group is None:
@@ -133,7 +134,7 @@ class OomPress(Press):
         gone = self.victim is not None and not processes.lives(self.victim)
         killed = self.kills_after - self.kills
         if not self.result:
-            result = service_units.systemctl("show", "--property=Result", "--value", self.unit).stdout.strip()
+            result = service_units.properties(self.unit, ["Result"]).get("Result", "")
             self.result = result if result != "success" else ""
         return {
             "present": gone and self.kill_ms is not None,
@@ -163,17 +164,17 @@ class OomPress(Press):
             _set_limit(Path(undo["group"]), "memory.swap.max", undo.get("group_swap_max"))
         (state,) = service_units.show([undo["unit"]])
         if undo["was_wanted"] and not state.wanted:
-            service_units.systemctl("reset-failed", undo["unit"])
+            service_units.systemctl("reset-failed", "--", undo["unit"])
             service_units.start([undo["unit"]])
         elif undo["was_wanted"] and service_units.is_emptied(state):
             service_units.start([undo["unit"]], "restart")
 
 
 def group_of(unit: str) -> Optional[Path]:
-    """Return the cgroup of a unit if its memory limit can be written, else None."""
-    below = (
-        service_units.systemctl("show", "--property=ControlGroup", "--value", unit).stdout.strip().lstrip("/")
-    )
+    """Return the cgroup of a unit, or of its container, if its memory limit can be written; else None."""
+    groups = [container.group for container in engine_containers.running([unit])]
+    groups.append(service_units.properties(unit, ["ControlGroup"]).get("ControlGroup", ""))
+    below = groups[0].lstrip("/")
     place = own_limits.unified()
     group = place / below if place is not None and below else None
     return group if group is not None and os.access(group / "memory.max", os.W_OK) else None

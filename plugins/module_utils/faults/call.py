@@ -23,6 +23,7 @@ from ..packets import nft, queue_rules
 from ..packets.table_name import table_name
 from ..values import Parameter, choice, closest, many, names, parse_fault_duration, whole
 from ..words import counted, listed
+from . import _containers
 from ._peers import peer_address, with_peer_nodes
 from ._process_markers import ACTIVE
 from ._process_words import unit
@@ -190,7 +191,11 @@ class Call(WithHelper):
     @staticmethod
     def capable(program: dict[str, Any]) -> list[str]:
         """Check that the kernel has a packet queue, and that the units exist."""
-        return queue_rules.reasons([""], queue=True) or ProcessFault.capable(program)
+        return (
+            queue_rules.reasons([""], queue=True)
+            or _containers.with_own_links()
+            or ProcessFault.capable(program)
+        )
 
     def undo(self) -> dict[str, Any]:
         """Return the undo record of the units; its trace is the name of the table."""
@@ -207,7 +212,10 @@ class Call(WithHelper):
         _running[self._table] = interceptor
         addresses = sorted({address for own in self.program["callees"].values() for address in own})
         ports = self.program.get("ports", ())
-        table = rules.Rules(self._table, interceptor.queue, addresses, ports, sockets.listening_ports())
+        listening = sockets.listening_ports()
+        table = rules.Rules(
+            self._table, interceptor.queue, addresses, ports, listening, _containers.networks()
+        )
         table.load(round(1000 * (left_s + CLOSING_S)))
 
     def discard(self) -> None:

@@ -32,6 +32,7 @@ from ..packets.table_name import table_name
 from ..values import (
     Parameter,
 )
+from ._containers import with_own_links
 from ._cut_rules import matches
 from ._link_backend import NETEM, NFQUEUE, choose, without_route
 from ._link_parameters import PARAMETERS, parameter_problems
@@ -178,7 +179,7 @@ class Link(Fault):
     def capable(program: dict[str, Any]) -> list[str]:
         """Return why no backend, or not the requested one, works on this node; changes nothing."""
         backend, reasons = choose(program)
-        return without_route(program["affected"]) if backend else reasons
+        return (without_route(program["affected"]) or with_own_links()) if backend else reasons
 
     @functools.cached_property
     def backend(self) -> str:

@@ -26,7 +26,7 @@ from ..mistake import Mistake
 from ..oci import inside
 from ..oci.installed import main_process
 from ..values import Parameter, choice, flag, many, name, not_among
-from . import _hosts_files, _lookups, _service_names
+from . import _containers, _hosts_files, _lookups, _service_names
 
 NSSWITCH = Path("/etc/nsswitch.conf")
 # How many names are looked up to see the effect.
@@ -193,7 +193,7 @@ class NameService(Fault):
             )
         own = {socket.gethostname().lower(), socket.gethostname().split(".")[0].lower()}
         mine = sorted(own & {one.lower() for one in program["names"]})
-        return reasons + [f"{one} is this node's own name" for one in mine]
+        return reasons + _containers.with_own_names() + [f"{one} is this node's own name" for one in mine]
 
     def undo(self) -> dict[str, Any]:
         """Return the trace; the first call also looks up the names, to compare them with later answers."""

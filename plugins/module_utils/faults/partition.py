@@ -26,7 +26,7 @@ from ..packets.probe import DISCARD, Probe
 from ..packets.table_name import table_name
 from ..topology import part
 from ..values import Parameter, choice, many, names, not_among, whole
-from . import _cut_frames, _cut_rules
+from . import _containers, _cut_frames, _cut_rules
 from ._grudges import SHAPES, SIDED, grudges_of, parse_groups, sides_with_nodes
 from ._peers import peer_address, with_peer_nodes
 from ._reach import find_reach, planned_addresses
@@ -264,9 +264,11 @@ class Partition(Fault):
 
     @staticmethod
     def capable(program: dict[str, Any]) -> list[str]:
-        """Check that the kernel accepts such rules."""
+        """Check that the kernel accepts such rules, and that they reach the node's containers."""
         match = _cut_rules.matches(program.get("protocol"), program.get("ports", []))
-        return _cut_rules.refusals(match, _cut_rules.links_to(part.read(), []))
+        return (
+            _cut_rules.refusals(match, _cut_rules.links_to(part.read(), [])) or _containers.with_own_links()
+        )
 
     @property
     def lead_s(self) -> float:

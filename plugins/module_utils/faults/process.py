@@ -18,7 +18,7 @@ from typing import Any, Callable, ClassVar, Optional
 
 from ..fault import UNIT, Context, Fault, Row, Targets
 from ..fault_variant import CRASHES, FAILOVER, OFTEN, PAUSES, RESTART, Cell, Variant
-from ..linux import processes, service_units, unit_exits
+from ..linux import engine_containers, processes, service_units, unit_exits
 from ..linux.managed_units import managed_units
 from ..linux.processes import Process
 from ..mistake import Mistake
@@ -27,7 +27,7 @@ from ..oci.installed import UNIT as CONTAINER_UNIT
 from ..services import short_name
 from ..values import Parameter, choice, flag, many, not_allowed
 from ..words import listed
-from . import _paused, _process_units, _start_ban
+from . import _containers, _paused, _process_units, _start_ban
 from ._process_effect import PAUSE_LOOK_S, Effect, own_unit
 from ._process_hits import Hits
 from ._process_markers import ACTIVE, Keeper, held, marker_name
@@ -67,6 +67,8 @@ class ProcessFault(Fault):
     about: ClassVar[Sequence[str]] = (
         "Acts on the processes of services, or on those whose command line matches a pattern. By default it "
         "acts on the services of the node's systems.",
+        "A container of Docker or Podman is hit with the service that waits for it. Any other is a service "
+        "of its own, such as C(shop-api.docker).",
         "What ran before runs again at the end, except processes found by O(pattern) that belong to no "
         "service. PID 1, ssh, dbus, and the services of systemd and the testbed are never touched.",
         "C(kill) sends SIGKILL and C(terminate) SIGTERM, once, at the start. The service's own supervision "
@@ -281,6 +283,8 @@ class ProcessFault(Fault):
                 return [f"program: {not_allowed(program['program'], names)}"]
         if program["action"] == "terminate" and inside.ignores_sigterm(program["units"]):
             return ["the container's first process has no handler for SIGTERM; give it `init: true`"]
+        if reasons := _containers.without_client(program["units"]):
+            return reasons
         if set(program["units"]) <= set(unit_exits.invocations()):  # they are running
             return []
         states = service_units.show(program["units"])
@@ -350,7 +354,7 @@ class ProcessFault(Fault):
         elif self.action == "restart":
             self._restart()
         elif self.action == "terminate":
-            self.hits.send(signal.SIGTERM, self._targets())
+            self._terminate()
         else:
             self.hits.kill_all()
         if self.action == "crash_loop":
@@ -362,6 +366,15 @@ class ProcessFault(Fault):
     def _keep(self, step: Callable[[], None], interval_s: float) -> None:
         self.keeper = Keeper(self.marker, step, interval_s)
         self.keeper.start()
+
+    def _terminate(self) -> None:
+        """Send SIGTERM. A container that must stay down gets it from its engine, which then leaves it."""
+        stopped_by_engine = engine_containers.named(list(self.before)) if self.hold else {}
+        for process in self._targets():
+            if process.unit in stopped_by_engine:
+                self.hits.note(process)
+            else:
+                self.hits.send(signal.SIGTERM, [process])
 
     def _restart(self) -> None:
         for process in self._targets():
@@ -378,6 +391,8 @@ class ProcessFault(Fault):
         sockets = [] if self.is_managed else self.undo()["sockets"]
         with held(self.marker) as there:
             try:
+                if there and self.action == "kill":
+                    service_units.end_containers(list(self.before))
                 if there and sockets:  # without the units that require only a socket
                     service_units.systemctl(
                         "stop", "--no-block", "--job-mode=ignore-requirements", "--", *sockets

@@ -24,7 +24,7 @@ from ..linux import mounts, service_units
 from ..mistake import Mistake
 from ..oci.installed import path_inside
 from ..values import Parameter, choice, described, parse_bytes, text, whole
-from . import _file_damage, _process_markers, _process_words, _read_only
+from . import _containers, _file_damage, _process_markers, _process_words, _read_only
 
 TRACE_PREFIX = "foundation_testbed_storage_"
 # Instead of a file: one of the data, drawn from the seed.
@@ -259,6 +259,7 @@ class Storage(Fault):
         reasons = []
         if program["action"] == "read_only":
             reasons += _unmountable(program["path"])
+            reasons += _containers.with_own_mounts(str(Path(program["path"]).resolve()), program.get("unit"))
         elif program["file"] != RANDOM:
             reasons += _file_damage.obstacles(program) or _kept_file(program["file"])
         if "unit" in program and service_units.show([program["unit"]])[0].load != "loaded":

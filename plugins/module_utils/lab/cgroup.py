@@ -22,6 +22,8 @@ DEVICES = ("1:3", "1:5", "1:7", "1:8", "1:9", "5:0", "5:2", "136:*", "10:200")
 
 A node must not create device files for this machine's disks, or another node's.
 """
+CONSOLE = "5:1"
+"""Many images have a file for this device. A node with containers may create it, but not open it."""
 INIT_GROUP = "init"
 """Group that takes the processes of a container's root group; Docker-in-Docker uses the same name."""
 LABS_GROUP = Path("foundation-testbed")
@@ -146,7 +148,7 @@ class NodeGroup:
         """Whether a supervisor may run in the node's group; a v2 group with limits does not allow that."""
         return not any(h.version == 2 and h.controllers & {*CONTROLLERS, *WELCOME} for h in self.hierarchies)
 
-    def create(self, limits: Limits) -> None:
+    def create(self, limits: Limits, runs_containers: bool = False) -> None:
         """Create the group from scratch and set its limits; raises LabError if a controller is missing.
 
         A killed node leaves groups with controllers enabled, and v2 allows no processes in such groups.
@@ -158,7 +160,7 @@ class NodeGroup:
             _remove_tree(hierarchy.mount_point / self.below)
             (hierarchy.mount_point / self.below).mkdir(parents=True)
             if hierarchy.version == 1 and "devices" in hierarchy.controllers:
-                _restrict_devices(hierarchy.mount_point / self.below)
+                _restrict_devices(hierarchy.mount_point / self.below, runs_containers)
         self.set_limits(limits)
 
     def require_controllers(self) -> None:
@@ -317,10 +319,12 @@ def vacate_root(top: Path, timeout_s: float = 5.0) -> None:
     )
 
 
-def _restrict_devices(folder: Path) -> None:
+def _restrict_devices(folder: Path, runs_containers: bool) -> None:
     (folder / "devices.deny").write_text("a", encoding="utf-8")
     for device in DEVICES:  # the kernel takes one rule at a time
         (folder / "devices.allow").write_text(f"c {device} rwm", encoding="utf-8")
+    if runs_containers:
+        (folder / "devices.allow").write_text(f"c {CONSOLE} m", encoding="utf-8")
 
 
 def _lower_inner_quota(folder: Path, quota: str) -> None:

@@ -26,7 +26,7 @@ FIXED = {
     "gateway": "subnet",
     "prefix_length": "subnet",
     "disk_bytes": "resource_limits.disk",
-    "site": "the twin's hosts, networks or users",
+    "site": "the twin's hosts, networks or users, or twin.runs_containers",
 }
 # Declared settings that leave no trace in an image, apart from packages.
 PACKAGES_ONLY = ("applications", "system.yml")

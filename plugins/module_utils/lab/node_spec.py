@@ -51,6 +51,8 @@ class NodeSpec:
         del record["limits"]
         if self.site is None:
             del record["site"]
+        elif not self.site.runs_containers:  # as in the labs of earlier releases
+            del record["site"]["runs_containers"]
         return dict(json.loads(json.dumps(record)))
 
 

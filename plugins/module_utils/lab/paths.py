@@ -65,6 +65,16 @@ class NodePaths:
         return self.disk / "container"
 
     @property
+    def stores(self) -> Path:
+        """The images, containers and volumes of Docker and Podman on a twin's host."""
+        return self.disk / "stores"
+
+    @property
+    def layers(self) -> Path:
+        """The layers of the images that such a host had after its deployment."""
+        return self.home / "layers"
+
+    @property
     def root(self) -> Path:
         """Where the node's root file system is mounted."""
         return self.home / "root"

@@ -20,6 +20,12 @@ def path_below(root: Path, name: str) -> Path:
         raise LabError(f"/{error}") from None
 
 
+def is_plain(root: Path, relative: Path) -> bool:
+    """Return whether a path exists below a root, without a symbolic link on the way."""
+    steps = [root / step for step in (*reversed(relative.parents), relative)]
+    return all(not step.is_symlink() and step.exists() for step in steps)
+
+
 def read_below(root: Path, name: str) -> str:
     """Return the start of a regular file; empty if there is none. Raises LabError or OSError."""
     path = path_below(root, name)

@@ -62,6 +62,7 @@ class SiteNode:
     host_lines: tuple[str, ...]
     users: tuple[str, ...]
     is_observer: bool
+    runs_containers: bool = False
 
     @classmethod
     def of(cls, request: Mapping[str, Any]) -> SiteNode:
@@ -73,6 +74,7 @@ class SiteNode:
             host_lines=tuple(request["host_lines"]),
             users=tuple(request["users"]),
             is_observer=request["is_observer"],
+            runs_containers=request.get("runs_containers", False),
         )
 
 

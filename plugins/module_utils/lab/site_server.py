@@ -14,9 +14,10 @@ import json
 import pkgutil
 from collections.abc import Sequence
 from pathlib import Path
+from types import ModuleType
 from typing import cast
 
-from ..linux import kernel_settings, own_limits, own_proc, stand_ins, sysctl_stand_in
+from ..linux import kernel_settings, own_limits, own_proc, runtime_guard, stand_ins, sysctl_stand_in
 from ..linux.kernel_settings import MACHINE_KEYS, STAND_INS
 
 LOGIN_GROUPS = "adm audio cdrom dialout dip floppy plugdev sudo video wheel"
@@ -27,6 +28,9 @@ NSPAWN_OPTIONS = ("--bind-ro=/sys/module",)
 """Roles look there for what the kernel has, such as IPVS."""
 PROGRAM = f"/{STAND_INS}/stand-ins"
 UNITS = "etc/systemd/system"
+GUARDS = f"{STAND_INS}/runtimes"
+RUNTIMES = ("runc", "crun")
+USUAL_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 SANDBOXED_UNITS = ("systemd-logind.service", "systemd-networkd.service")
 _SANDBOX_SWITCHES = (
     "LockPersonality", "MemoryDenyWriteExecute", "PrivateTmp", "ProtectClock", "ProtectControlGroups",
@@ -66,10 +70,7 @@ def first_boot_commands(users: Sequence[str]) -> list[str]:
 def stand_in_files(network_keys: dict[str, str]) -> dict[str, tuple[str, int]]:
     """Return the text and mode of a container's stand-ins, by path below its root."""
     texts = {MACHINE_KEYS: json.dumps(network_keys, sort_keys=True), **_units()}
-    for module in (kernel_settings, own_limits, own_proc, stand_ins, sysctl_stand_in):
-        package, _dot, name = module.__name__.rpartition(".")
-        # The cache behind `inspect.getsource` fails when threads read from Ansible's zip file at once.
-        texts[f"{STAND_INS}/linux/{name}.py"] = cast(bytes, pkgutil.get_data(package, f"{name}.py")).decode()
+    texts.update(map(_module_file, (kernel_settings, own_limits, own_proc, stand_ins, sysctl_stand_in)))
     programs = {
         PROGRAM[1:]: _launcher("stand_ins"),
         f"{STAND_INS}/sysctl": _launcher("sysctl_stand_in"),
@@ -89,6 +90,42 @@ def stand_in_files(network_keys: dict[str, str]) -> dict[str, tuple[str, int]]:
         **{path: (text, 0o644) for path, text in texts.items()},
         **{path: (text, 0o755) for path, text in programs.items()},
     }
+
+
+def guard_files() -> dict[str, tuple[str, int]]:
+    """Return the files that lead Docker and Podman to `runtime_guard`, once they are installed."""
+    path = f"[Service]\nEnvironment=PATH=/{GUARDS}:{USUAL_PATH}\n"
+    runtimes = "".join(f'{name} = ["/{GUARDS}/{name}"]\n' for name in RUNTIMES)
+    texts = {
+        **dict([_module_file(runtime_guard)]),
+        **{f"{UNITS}/{name}.service.d/foundation-testbed.conf": path for name in ("containerd", "docker")},
+        "etc/containers/containers.conf.d/zz-foundation-testbed.conf": f"[engine.runtimes]\n{runtimes}",
+    }
+    programs = {f"{GUARDS}/{name}": _guard(name) for name in RUNTIMES}
+    programs[f"{STAND_INS}/runtime-guard"] = _launcher("runtime_guard")
+    return {
+        **{path: (text, 0o644) for path, text in texts.items()},
+        **{path: (text, 0o755) for path, text in programs.items()},
+    }
+
+
+def _guard(runtime: str) -> str:
+    """Return the program in the place of a runtime. Podman takes crun if it exists, so runc may stand in."""
+    return (
+        "#!/bin/sh\n"
+        f"real=$(PATH={USUAL_PATH}; command -v {runtime} || command -v runc) || exit 127\n"
+        'case " $* " in *" create "* | *" run "*)\n'  # only a new container is worth a start of Python
+        f'  exec /{STAND_INS}/runtime-guard "$real" "$@"\n'
+        "esac\n"
+        'exec "$real" "$@"\n'
+    )
+
+
+def _module_file(module: ModuleType) -> tuple[str, str]:
+    """Return the path and the text of a module's copy."""
+    package, _dot, name = module.__name__.rpartition(".")
+    # The cache behind `inspect.getsource` fails when threads read from Ansible's zip file at once.
+    return f"{STAND_INS}/linux/{name}.py", cast(bytes, pkgutil.get_data(package, f"{name}.py")).decode()
 
 
 def machine_network_keys(top: Path = Path("/proc/sys")) -> dict[str, str]:

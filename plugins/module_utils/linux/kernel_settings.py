@@ -21,6 +21,8 @@ STAND_INS = "usr/lib/foundation-testbed-twin"
 MACHINE_KEYS = f"{STAND_INS}/network-keys.json"
 """The network keys that can be set on the machine, with their values. A container sees only some of them."""
 STATE = "run/foundation-testbed-twin"
+OF_CONTAINERS = f"{STATE}/of-containers"
+"""Has an empty file for each setting that a container of Docker or Podman has asked for in vain."""
 TUNED_FOLDERS = (
     "sys/kernel/mm", "sys/devices/system/cpu/cpufreq", "sys/devices/system/node/node*/hugepages",
     "sys/module/nf_conntrack/parameters",
@@ -180,7 +182,10 @@ class Kernel:
             for key, value in self.remembered().items()
             if (self.real_value(key) or "").split() != value.split()
         ]
-        return list(dict.fromkeys([*keys, *self._written_in_vain(), *self._skipped_at_boot()]))
+        of_containers = sorted(path.name for path in (self.root / OF_CONTAINERS).glob("*"))
+        return list(
+            dict.fromkeys([*keys, *self._written_in_vain(), *self._skipped_at_boot(), *of_containers])
+        )
 
     def _written_in_vain(self) -> Iterator[str]:
         """Yield the files of /sys that were written since the boot."""

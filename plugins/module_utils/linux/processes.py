@@ -17,6 +17,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Optional
 
+from . import engine_containers
+
 PROC = Path("/proc")
 TICKS_PER_S = os.sysconf("SC_CLK_TCK")
 PIECE_BYTES = 4096
@@ -94,9 +96,12 @@ def read_process(pid: int) -> Optional[Process]:
         if state in ENDED:
             thread = live_thread(pid)
             _, state, _ = _read_stat(thread)
-        unit = parse_unit(_read(f"{PROC}/{thread}/cgroup"))
+        groups = _read(f"{PROC}/{thread}/cgroup")
+        unit = parse_unit(groups)
     except (OSError, ValueError):
         return None
+    if not unit.endswith(".service"):
+        unit = engine_containers.unit_in(groups) or unit
     return None if state in ENDED else Process(pid, start, name, state, unit)
 
 
@@ -225,7 +230,7 @@ def _kill(pid: int, number: int) -> bool:
 
 
 class UnitGroups:
-    """The control groups of some units, which list their processes without a look at all others."""
+    """The control groups of some units and their containers, which list their processes without a search."""
 
     def __init__(self, units: Iterable[str]):
         self._units, self._tops, self._lists = list(units), _hierarchies(), set[str]()
@@ -233,7 +238,10 @@ class UnitGroups:
 
     def refresh(self) -> None:
         """Look for new groups. Those of a unit that is down are expected in their usual place."""
+        of_containers = engine_containers.groups_of(self._units)
         for top in self._tops:
+            for group in of_containers:
+                self._add(f"{top}{group}")
             outer = _slices_in(top)
             slices = [*outer, *(inner for each in outer for inner in _slices_in(each))]
             for unit in self._units:

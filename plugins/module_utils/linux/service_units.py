@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Query and start the systemd services of this node."""
+"""Query and start the systemd services of this node, and the containers that count as services."""
 
 from __future__ import annotations
 
@@ -10,9 +10,11 @@ import re
 import struct
 import subprocess
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from itertools import groupby
 
-from . import processes, systemd_bus
+from . import container_units, engine_containers, processes, systemd_bus
+from .engine_containers import DOCKER, STARTERS, Container, engine_of
 from .managed_units import managed_units
 
 PROPERTIES = (
@@ -134,9 +136,26 @@ def show(names: Sequence[str]) -> list[UnitState]:
     """Return the states of units, in the order of `names`; for an alias, the state has the real name."""
     if not names:
         return []
-    with contextlib.suppress(OSError, struct.error):  # systemctl also completes names, and needs no root
-        return [state_in(message) for message in systemd_bus.all_properties(names)]
+    return [_with_containers(state) if state.name == STARTERS[DOCKER] else state for state in _states(names)]
+
+
+def _states(names: Sequence[str]) -> list[UnitState]:
+    if not any(map(engine_of, names)):
+        with contextlib.suppress(OSError, struct.error):  # systemctl also completes names, and needs no root
+            return [state_in(message) for message in systemd_bus.all_properties(names)]
     return parse_show(systemctl("show", f"--property={PROPERTIES}", "--", *names).stdout)
+
+
+def _with_containers(docker: UnitState) -> UnitState:
+    """Return Docker's state with its containers among the dependents: they end when it does."""
+    lasting = (container for container in engine_containers.containers([DOCKER]) if not container.runs_once)
+    units = {container.unit for container in lasting if not container.owner}
+    return replace(docker, dependents=tuple(sorted({*docker.dependents, *units})))
+
+
+def server_pid(state: UnitState) -> int:
+    """Return the main process of a unit; if that only waits for a container, the first one in there."""
+    return next((container.pid for container in engine_containers.running([state.name])), state.main_pid)
 
 
 def properties(unit: str, names: Sequence[str]) -> dict[str, str]:
@@ -149,7 +168,8 @@ def services() -> list[str]:
     """Return the names of the services that are running, have failed or wait for a restart."""
     done = systemctl("list-units", "--type=service", "--all", "--output=json", "--no-pager")
     units = json.loads(done.stdout or "[]")
-    return [unit["unit"] for unit in units if unit["sub"] in ("running", "failed", "auto-restart")]
+    names = [unit["unit"] for unit in units if unit["sub"] in ("running", "failed", "auto-restart")]
+    return list(dict.fromkeys([*names, *(container.unit for container in engine_containers.running())]))
 
 
 def stopping() -> bool:
@@ -176,6 +196,63 @@ def start(names: Sequence[str], verb: str = "start") -> None:
         raise RuntimeError(f"systemctl {verb} {' '.join(names)}: {done.stderr.strip()}")
 
 
+def start_command(unit: str) -> list[str]:
+    """Return the command that starts a unit."""
+    container = engine_containers.named([unit]).get(unit)
+    return [container.engine, "start", container.id] if container else ["systemctl", "start", unit]
+
+
+def end_containers(units: Sequence[str]) -> None:
+    """Stop the containers of some units at once, so that their restart policies leave them down."""
+    own = (container for container in engine_containers.containers() if container.unit in units)
+    for container in own:
+        if container.policy != "no":
+            container_units.run_job(container, "stop", options=["-t", "0"])
+
+
 def systemctl(*arguments: str) -> subprocess.CompletedProcess[str]:
-    """Run systemctl; the caller checks the exit status."""
+    """Run systemctl, or do the same for the containers among the names after `--`.
+
+    The caller checks the exit status.
+    """
+    end = arguments.index("--") + 1 if "--" in arguments else len(arguments)
+    command = arguments[:end]
+    containers = engine_containers.named(arguments[end:])
+    if not containers:
+        return _run(*arguments)
+    starters = {engine: _starter(engine) for engine in {one.engine for one in containers.values()}}
+    results = []
+    for are_containers, names in groupby(arguments[end:], containers.__contains__):
+        if are_containers:
+            results += [
+                _for_container(command, containers[name], starters[engine_of(name)]) for name in names
+            ]
+        else:
+            results.append(_run(*command, *names))
+    status = next((done.returncode for done in results if done.returncode), 0)
+    output = "\n".join(done.stdout for done in results)
+    return subprocess.CompletedProcess(arguments, status, output, "".join(done.stderr for done in results))
+
+
+def _starter(engine: str) -> container_units.Starter:
+    (state,) = _states([STARTERS[engine]])
+    return container_units.Starter(state.up, is_starting=state.job or state.active == "activating")
+
+
+def _for_container(
+    command: Sequence[str], container: Container, starter: container_units.Starter
+) -> subprocess.CompletedProcess[str]:
+    verb, *options = command
+    if verb in ("start", "stop", "restart"):
+        return container_units.run_job(container, verb, waits="--no-block" not in options)
+    lines = []
+    if verb == "show":
+        wanted = options[0].removeprefix("--property=").split(",")
+        for name, text in container_units.properties(container, starter).items():
+            if name in wanted:
+                lines.append(f"{text}\n" if "--value" in options else f"{name}={text}\n")
+    return subprocess.CompletedProcess(command, 0, "".join(lines), "")
+
+
+def _run(*arguments: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(["systemctl", *arguments], capture_output=True, text=True, check=False, timeout=20)

@@ -11,6 +11,7 @@ import time
 from collections.abc import Sequence
 
 from . import service_units
+from .engine_containers import STARTERS
 from .managed_units import managed_units
 from .service_units import UnitState
 
@@ -24,7 +25,10 @@ def is_waiting(state: UnitState) -> bool:
     """Return whether a service is down only until one of its sockets gets a connection.
 
     An enabled service never is: it is meant to run, and may have work that does not come by its socket.
+    Neither is Docker, as no request to one of its containers would start it.
     """
+    if state.name in STARTERS.values():
+        return False
     if state.active not in ("inactive", "failed") or state.job or not state.sockets:
         return False
     if not any(socket.active == "active" for socket in service_units.show(state.sockets)):

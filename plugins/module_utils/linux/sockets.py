@@ -7,6 +7,7 @@ from __future__ import annotations
 import ipaddress
 import re
 import subprocess
+from collections.abc import Sequence
 from typing import NamedTuple, Optional
 
 TCP = "tcp"
@@ -34,9 +35,17 @@ class Socket(NamedTuple):
         return self[:-1]
 
 
-def list_sockets() -> list[Socket]:
-    """Return the listeners and the established connections; raises RuntimeError."""
-    command = ["ss", "--no-header", "--numeric", "--processes", "--tcp", "--udp", "--unix"]
+def port_name(protocol: str, port: int) -> str:
+    """Return a port as the map shows it: `5432` for TCP, and else such as `53/udp`."""
+    return str(port) if protocol == TCP else f"{port}/{protocol}"
+
+
+def list_sockets(within: Sequence[str] = ()) -> list[Socket]:
+    """Return the listeners and the established connections; raises RuntimeError.
+
+    `within` is the command that enters another network namespace.
+    """
+    command = [*within, "ss", "--no-header", "--numeric", "--processes", "--tcp", "--udp", "--unix"]
     try:
         done = subprocess.run(
             [*command, "exclude", "time-wait"], capture_output=True, check=False, timeout=LISTING_S

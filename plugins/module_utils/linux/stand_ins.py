@@ -14,6 +14,7 @@ import os
 import time
 from collections.abc import Sequence
 from pathlib import Path
+from typing import Optional
 
 from . import own_limits, own_proc
 from .kernel_settings import COPIES, LEAKING_KEYS, OWN_KEYS, STATE, TUNED_FOLDERS, Kernel
@@ -34,6 +35,7 @@ PRIVATE = 262144
 def mount_all() -> None:
     """Put the node's own files over the machine's, and open its own kernel settings; raises OSError."""
     FOLDER.mkdir(exist_ok=True)
+    _mount_limits()
     for name in ("meminfo", "cpuinfo"):
         (FOLDER / f"machine-{name}").touch()
         _bind(Path("/proc", name), FOLDER / f"machine-{name}", READ_ONLY)
@@ -56,6 +58,19 @@ def mount_all() -> None:
             copy = Path(f"/{COPIES}{folder}")
             copy_kernel_folder(folder, copy)
             _bind(copy, folder, 0)
+
+
+def _mount_limits() -> None:
+    """Let a node that has cgroup v2 on a machine with v1 read its limits and counters, which lie in v1."""
+    if not Path("/sys/fs/cgroup/cgroup.controllers").exists():
+        return
+    for line in Path("/proc/self/cgroup").read_text(encoding="utf-8").splitlines():
+        controllers = line.split(":")[1]
+        if {"memory", "cpu", "pids"} & set(controllers.split(",")):
+            place = FOLDER / "groups" / controllers
+            place.mkdir(parents=True, exist_ok=True)
+            _mount(Path("cgroup"), place, 0, b"cgroup", controllers.encode())
+            _mount(place, place, BIND | REMOUNT | READ_ONLY)
 
 
 def copy_kernel_folder(original: Path, copy: Path) -> None:
@@ -113,9 +128,11 @@ def _bind(source: Path, target: Path, flags: int) -> None:
         _mount(source, target, BIND | REMOUNT | flags)
 
 
-def _mount(source: Path, target: Path, flags: int) -> None:
+def _mount(
+    source: Path, target: Path, flags: int, kind: Optional[bytes] = None, options: Optional[bytes] = None
+) -> None:
     libc = ctypes.CDLL(None, use_errno=True)
-    if libc.mount(bytes(source), bytes(target), None, ctypes.c_ulong(flags), None) != 0:
+    if libc.mount(bytes(source), bytes(target), kind, ctypes.c_ulong(flags), options) != 0:
         raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()), str(target))
 
 

@@ -25,6 +25,7 @@ MAX_FLOWS = 1000
 _PROTOCOLS = {socket.IPPROTO_TCP: "tcp", socket.IPPROTO_UDP: "udp"}
 _ADDRESS_TYPES = {"ip": "ipv4_addr", "ip6": "ipv6_addr"}
 _OPENS_OR_SENDS = "tcp flags & (syn | psh) != 0"
+_PRIORITIES = {"prerouting": -110}  # before a published port is translated
 _OPENS = "tcp flags & (syn | ack) == syn"
 
 
@@ -54,6 +55,8 @@ class OwnEnds(NamedTuple):
     udp_ports: Collection[int]
     answering: Collection[int]
     addresses: Collection[str]
+    published: Collection[tuple[str, int]] = ()
+    """The protocols and ports that the kernel passes on to containers."""
 
 
 @contextlib.contextmanager
@@ -69,8 +72,20 @@ def counting(own: OwnEnds) -> Iterator[Callable[[], Counts]]:
             nft.delete(FAMILY, table)
 
 
-def _read(table: str) -> Counts:
-    done = nft.nft("--json", "--numeric", "list", "table", FAMILY, table)
+@contextlib.contextmanager
+def counting_within(within: Sequence[str], own: OwnEnds) -> Iterator[Callable[[], Counts]]:
+    """Count in the network namespace that a command enters. The table has one name, so none is left twice."""
+    table = f"{TABLE_PREFIX}map"
+    removal = f"table {FAMILY} {table}\ndelete table {FAMILY} {table}\n"
+    nft.nft("-f", "-", stdin=removal + ruleset(table, own), within=within)  # reading reports a failure
+    try:
+        yield lambda: _read(table, within)
+    finally:
+        nft.nft("-f", "-", stdin=removal, within=within)
+
+
+def _read(table: str, within: Sequence[str] = ()) -> Counts:
+    done = nft.nft("--json", "--numeric", "list", "table", FAMILY, table, within=within)
     if done.returncode:
         raise RuntimeError(f"nft: {done.stderr.strip()}")
     return counts_in(json.loads(done.stdout)["nftables"])
@@ -97,13 +112,19 @@ def ruleset(table: str, own: OwnEnds) -> str:
             f"{of_others} udp dport < {FIRST_RANDOM_PORT}",
         ],
     }
+    if own.published:
+        tcp, udp = (
+            _as_set([port for kind, port in own.published if kind == name]) for name in ("tcp", "udp")
+        )
+        to_host = f'iifname != "lo" ip daddr {_as_set(own.addresses)}'
+        matches["prerouting"] = [f"{to_host} tcp dport {tcp} {_OPENS_OR_SENDS}", f"{to_host} udp dport {udp}"]
     lines = []
     for hook, hook_matches in matches.items():
         rules = []
         for version, address_type in _ADDRESS_TYPES.items():
             caller_type = "uid" if hook == "output" else address_type
             caller = "meta skuid" if hook == "output" else f"{version} saddr"
-            if (hook, version) == ("postrouting", "ip6"):
+            if hook.endswith("routing") and version == "ip6":
                 continue  # only the host's IPv4 addresses are known
             lines.append(
                 f"set {hook}_{version} {{ type {caller_type} . {address_type} . inet_proto . inet_service; "
@@ -111,7 +132,8 @@ def ruleset(table: str, own: OwnEnds) -> str:
             )
             key = f"{caller} . {version} daddr . meta l4proto . th dport"
             rules += [f"{match} add @{hook}_{version} {{ {key} counter }}" for match in hook_matches]
-        lines += [f"chain {hook} {{", f"type filter hook {hook} priority 300; policy accept;", *rules, "}"]
+        place = f"type filter hook {hook} priority {_PRIORITIES.get(hook, 300)}; policy accept;"
+        lines += [f"chain {hook} {{", place, *rules, "}"]
     return "\n".join([f"table {FAMILY} {table} {{", *lines, "}", ""])
 
 
@@ -123,7 +145,12 @@ def _as_set(members: Collection[object]) -> str:
 def counts_in(listing: Sequence[Mapping[str, Any]]) -> Counts:
     """Return the counts in the listing of the table. Pure."""
     counts = Counts([], [], [])
-    by_hook = {"input": counts.received, "output": counts.sent, "postrouting": counts.forwarded}
+    by_hook = {
+        "prerouting": counts.received,
+        "input": counts.received,
+        "output": counts.sent,
+        "postrouting": counts.forwarded,
+    }
     for counters in (part["set"] for part in listing if "set" in part):
         own = by_hook[counters["name"].partition("_")[0]]
         for element in counters.get("elem", ()):

@@ -22,10 +22,10 @@ LINK_CONTROL = {"ip": "ip protocol igmp", "ip6": "icmpv6 type { 130-137, 143 }"}
 _ACCEPTED: set[str] = set()
 
 
-def nft(*arguments: str, stdin: str = "") -> subprocess.CompletedProcess[str]:
-    """Run nft."""
+def nft(*arguments: str, stdin: str = "", within: Sequence[str] = ()) -> subprocess.CompletedProcess[str]:
+    """Run nft; `within` is the command that enters another network namespace."""
     return subprocess.run(
-        ["nft", *arguments], input=stdin, capture_output=True, text=True, check=False, timeout=20
+        [*within, "nft", *arguments], input=stdin, capture_output=True, text=True, check=False, timeout=20
     )
 
 

@@ -6,14 +6,17 @@ from __future__ import annotations
 
 import contextlib
 import re
+import shlex
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from ipaddress import IPv4Interface
+from pathlib import Path
 from typing import NamedTuple
 
 from ...module_utils.checks.floating import floating_among
+from ...module_utils.linux import engine_containers
 from ...module_utils.remote_shell import framed, unframed
 from ..cluster.inventory_names import usable_groups
 from ..inputs.validation import InputError
@@ -22,8 +25,10 @@ from ..twin.tier_proposal import propose_managed, propose_tiers, with_managed
 from .site_names import read_names, search_command
 
 WEB_PORTS = (443, 80)  # beside 443, port 80 often only redirects
+_LISTS_CONTAINERS = Path(engine_containers.__file__).read_text(encoding="utf-8")
 LOOK = (
     f"PATH=$PATH:/usr/sbin:/sbin; {search_command()}; grep -h ' 0A ' /proc/net/tcp /proc/net/tcp6; "
+    f"python3 -ISc {shlex.quote(_LISTS_CONTAINERS)} 2> /dev/null; "
     "ip -o -4 address show scope global | cat && "
     "systemctl list-units --type=service --state=running --full --plain --no-legend | cat && "
     "systemctl list-unit-files --type=service --state=disabled --full --no-legend | cat"

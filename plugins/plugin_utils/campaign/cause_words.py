@@ -81,7 +81,8 @@ def explaining_rows(diagnosis: Diagnosis) -> Iterator[Row]:
 
 def _fix_rows(fix: TriedFix, remedy: Remedy, folder: str) -> Iterator[Row]:
     if fix.has_held:
-        yield "fix", f"{remedy_words(remedy)}. The tasks are in {folder}/{FIXES}/{file_name(remedy)}"
+        parts = "lines" if remedy.policy else "tasks"
+        yield "fix", f"{remedy_words(remedy)}. The {parts} are in {folder}/{FIXES}/{file_name(remedy)}"
         yield (
             "",
             f"With them, {fix.cell} passed twice in a copy ({fix.text}). No other cell was tried with them.",

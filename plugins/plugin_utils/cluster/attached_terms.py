@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from hashlib import sha256
 from pathlib import Path
 
+from ...module_utils.linux.engine_containers import engine_of
 from ...module_utils.mistake import Mistake
 from ...module_utils.services import Layout, short_name
 from ...module_utils.words import counted, listed
@@ -61,6 +62,10 @@ class Terms:
             f"Faults: {DEFAULT_FAULTS}{further}; on {counted(self.hosts_at_once, 'host')} at a time.",
             f"Load: {self.load}.",
         ]
+        if any(engine_of(unit) for units in self.units.values() for unit in units):
+            lines.append(
+                "Containers get signals, their engines stop and start them, and their logs are read."
+            )
         if self.creates:
             lines.append(
                 f"The load writes data. For each run or check, it creates {listed(list(self.creates))} "

@@ -74,6 +74,7 @@ class Site:
             {"name": interface, "address": str(address), "network": self.networks.index(address.network)}
             for interface, address in self.hosts[name].interfaces.items()
         ]
+        runs_containers = self.twin.runs_containers and name not in self.observers
         return {
             "links": links,
             "gateways": [str(gateway) for gateway in self.gateways],
@@ -81,6 +82,7 @@ class Site:
             "host_lines": self.host_lines(),
             "users": [] if name in self.observers else [user for user in self.twin.users if user != "root"],
             "is_observer": name in self.observers,
+            **({"runs_containers": True} if runs_containers else {}),
         }
 
 

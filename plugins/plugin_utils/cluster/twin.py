@@ -129,6 +129,8 @@ class Twin(Repository):
     """Files with the certificates, in PEM format, of [further authorities](stand-ins.md#trusted-authorities)
     that the hosts and your Ansible trust, such as that of your company's proxy.
     """
+    runs_containers: bool = False
+    """Whether the hosts can [run Docker and Podman](containers.md). Virtual machines always can."""
     stand_ins: StandIns = StandIns()
     """The outside services that the twin plays itself."""
 

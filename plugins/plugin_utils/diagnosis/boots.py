@@ -10,16 +10,12 @@ from collections.abc import Collection, Iterator
 
 from . import places
 from .diagnosis import Diagnosis
-from .down_unit import DownUnit
-from .remedies import enabling, packages, run_folder
+from .down_unit import REFUSAL, DownUnit
+from .remedies import container_policy, enabling, packages, run_folder
 
-BOOT_REMEDIES = (enabling, run_folder)
+BOOT_REMEDIES = (container_policy, enabling, run_folder)
 """A start limit or a restart policy only follows from a start that fails, and lifting it would not help."""
 HAS_FAILED = ": Failed with result "
-_REFUSAL = re.compile(
-    r"(?i)connection refused|network is unreachable|(could not|unable to|cannot) (resolve|connect)"
-    r"|failed to connect|name resolution|name or service not known|host not found|no such host"
-)
 _NAME = r"[a-z0-9-]+(?:\.[a-z0-9-]+)*\.[a-z]{2,20}"
 _HOST = re.compile(
     rf"(?i)(?:://|host=|host:? |lookup |resolve |connect to |upstream )['\"]?({_NAME})(?![\w-])"
@@ -50,7 +46,7 @@ def has_failed_to_start(down: DownUnit) -> bool:
 def refused_host(down: DownUnit, inside: Collection[str]) -> str:
     """Return a host outside the twin that the unit could not reach; `inside` has the twin's own names."""
     for line in down.lines:
-        if _REFUSAL.search(line.text):
+        if REFUSAL.search(line.text):
             for host in _hosts_in(line.text):
                 if host not in inside:
                     return host

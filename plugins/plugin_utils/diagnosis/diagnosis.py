@@ -10,11 +10,13 @@ from __future__ import annotations
 from enum import StrEnum
 from typing import Annotated
 
-from pydantic import BaseModel, Field
+from pydantic import BaseModel, Field, model_validator
 
+from ...module_utils.linux.engine_containers import engine_of
 from ..records.plan_values import Name
 
 UNIT_NAME = r"[A-Za-z0-9:_.@\\-]{1,255}"
+CONTAINER_NAME = r"[A-Za-z0-9][A-Za-z0-9_.-]{0,200}"
 MAX_LINES = 10
 Lines = Annotated[list[str], Field(max_length=MAX_LINES)]
 Setting = Annotated[
@@ -47,8 +49,17 @@ class Topic(StrEnum):
     LOST_WRITES = "acknowledged-writes-are-lost"
 
 
+class NewPolicy(BaseModel):
+    """The container that gets a restart policy, and how the user has defined it."""
+
+    container: Annotated[str, Field(pattern=f"^{CONTAINER_NAME}$")]
+    compose_service: Annotated[str, Field(pattern=f"^({CONTAINER_NAME})?$")] = ""
+    is_of_command: bool = False
+    """Whether a task calls `docker run` or `podman run` for it."""
+
+
 class Remedy(BaseModel):
-    """A change to one `unit` on some `hosts`: a drop-in with these settings, or else enabling the unit."""
+    """A change to one `unit` on some `hosts`: a `policy`, a drop-in, or else enabling the unit."""
 
     name: Annotated[str, Field(pattern=r"^[a-z][a-z0-9-]{0,60}$")]
     unit: Annotated[str, Field(pattern=f"^{UNIT_NAME}$")]
@@ -57,6 +68,13 @@ class Remedy(BaseModel):
     service_settings: list[Setting] = []
     overrides: list[ShippedSetting] = []
     """The settings of the unit's package that the drop-in replaces."""
+    policy: NewPolicy | None = None
+
+    @model_validator(mode="after")
+    def _has_policy_only_for_a_container(self) -> Remedy:
+        if self.policy and not engine_of(self.unit):
+            raise ValueError("only a container has a restart policy")
+        return self
 
     @property
     def settings(self) -> list[str]:

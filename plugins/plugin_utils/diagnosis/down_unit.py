@@ -25,6 +25,11 @@ ENDS = {
     "watchdog": "its watchdog's timeout",
 }
 """By systemd's name for them, the results that say more than the end of a unit's main process."""
+REFUSAL = re.compile(
+    r"(?i)connection refused|network is unreachable|(could not|unable to|cannot) (resolve|connect)"
+    r"|failed to connect|name resolution|name or service not known|host not found|no such host"
+)
+"""What a program logs if it cannot reach another."""
 
 
 @dataclass(frozen=True)
@@ -93,7 +98,8 @@ class DownUnit:
         """
         unit = unit or self.facts.real_name
         group = self.scene.group(self.node, self.unit)
-        is_left_alone = unit == CONTAINER_UNIT or unit in self.scene.plan.site.managed_on(self.node)
+        is_container = unit == CONTAINER_UNIT or (self.facts.container and unit == self.facts.real_name)
+        is_left_alone = is_container or unit in self.scene.plan.site.managed_on(self.node)
         if group is None or is_left_alone or not re.fullmatch(UNIT_NAME, unit):
             return None
         return Remedy(

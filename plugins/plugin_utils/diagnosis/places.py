@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterable, Sequence
 
 from ...module_utils.services import short_name
-from ..records.host_facts import HostFacts
+from ..records.host_facts import ContainerFacts, HostFacts
 from ..records.origins import Origin
 from .scene import Scene
 
@@ -30,7 +30,12 @@ def writers_of(scene: Scene, node: str, paths: Iterable[str]) -> list[Origin]:
 
 
 def of_start(scene: Scene, node: str, unit: str) -> list[str]:
-    """Return the last task that enabled or disabled a unit, or else started it, or else installed it."""
+    """Return the last task that enabled or disabled a unit, or else started it, or else installed it.
+
+    For a container, these are the tasks that define it.
+    """
+    if container := scene.unit_facts(node, unit).container:
+        return _of_container(scene, node, container)
     names = {short_name(unit), short_name(scene.unit_facts(node, unit).real_name)}
     for verbs in (("enabled", "disabled"), ("started",)):
         if own := [one for one in _on(scene, node, *verbs) if short_name(one.name) in names]:
@@ -39,8 +44,33 @@ def of_start(scene: Scene, node: str, unit: str) -> list[str]:
     return _lines([one for one in packages if _first_word(one.name) == _first_word(unit)][:1])
 
 
+def _of_container(scene: Scene, node: str, container: ContainerFacts) -> list[str]:
+    """Return the tasks that wrote a container's Compose files, and those that started it."""
+    lines = []
+    for path in container.compose_files:
+        copied = [one for one in _on(scene, node, "wrote") if one.source and _is_copied_with(path, one)]
+        lines += _lines(writers_of(scene, node, [path])[-1:] or copied[-1:]) or [
+            f"{path} on {scene.names(node)}"
+        ]
+    names = (container.name, container.compose_folder)
+    starts = [one for one in _on(scene, node, "defined", "ran", "composed") if one.name.rstrip("/") in names]
+    return first_few([*lines, *_lines(starts[-1:])])
+
+
+def _is_copied_with(path: str, origin: Origin) -> bool:
+    """Return whether a task has copied a whole folder that has a file."""
+    return path.startswith(f"{origin.name.rstrip('/')}/")
+
+
+def is_run_by_command(scene: Scene, node: str, container: str) -> bool:
+    """Return whether a task has started a container with a command, and not with a module."""
+    return any(origin.name == container for origin in _on(scene, node, "ran"))
+
+
 def of_configuration(scene: Scene, node: str, unit: str) -> list[str]:
     """Return the tasks that wrote files in /etc under a unit's name, or else those of its settings."""
+    if scene.unit_facts(node, unit).container:
+        return of_start(scene, node, unit)
     own = [one for one in _on(scene, node, "wrote") if _configures(one, unit)]
     own.sort(key=lambda one: _unlikeliness(one, unit))
     return _lines(own) or of_settings(scene, node, unit)

@@ -12,6 +12,7 @@ from typing import Any
 from pydantic import BaseModel
 
 from ...module_utils.agent.comeback import LONGEST_WAIT_S
+from ...module_utils.linux.engine_containers import engine_of
 from ...module_utils.load.recovery import overtime_s
 from ..records.plan import Plan
 from ..records.plan_checks import PlannedCheck
@@ -37,6 +38,8 @@ def program_of(plan: Plan, host: str, run: str, start_wall_ns: int | None, syste
             if part.host == host
         ],
     }
+    if containers := list(filter(engine_of, plan.logs.units_on(host) if host in plan.logs.nodes else ())):
+        program["containers"] = containers
     if ends_s := [fault.end_s for fault in plan.faults if host in fault.power]:
         program["power_back_s"] = max(ends_s)
     if host == plan.observers[0].name:

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import Annotated
+from typing import Annotated, Literal
 
 from pydantic import BaseModel, BeforeValidator, Field
 
@@ -34,6 +34,21 @@ class UnitFacts(BaseModel):
     drop_ins: Words = Field(default=[], alias="DropInPaths")
     shipped: dict[Text, Names] = {}
     """The lines on restarts in each of the unit's files that is in a folder for packages."""
+    container: ContainerFacts | None = None
+
+
+class ContainerFacts(BaseModel):
+    """A container of Docker or Podman, and the unit that is its `starter` at boot."""
+
+    name: Text = ""
+    policy: Literal["no", "on-failure", "unless-stopped", "always"] = "no"
+    max_retries: int = 0
+    restarts: int = 0
+    status: int = 0
+    compose_service: Text = ""
+    compose_folder: Text = ""
+    compose_files: Names = []
+    starter: UnitFacts = Field(default_factory=UnitFacts)
 
 
 class HostFacts(BaseModel):

@@ -25,6 +25,7 @@ _GAP_WORDS: dict[GapCause, str] = {
     "not_stored": "journald stores nothing. Set Storage=persistent in journald.conf",
     "suppressed": f"journald's rate limit dropped lines. {_TURN_OFF_LIMIT}",
     "at_rate_limit": f"its last lines reached journald's rate limit, which drops the rest. {_TURN_OFF_LIMIT}",
+    "unreadable": "its engine cannot read the container's log. Use a logging driver such as json-file",
 }
 
 

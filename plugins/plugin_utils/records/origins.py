@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which task of the user's has written each file of a twin, installed each package and started each unit."""
+"""Which of the user's tasks is behind each file, package, unit and container of a twin."""
 
 from __future__ import annotations
 
@@ -16,7 +16,9 @@ from ...module_utils.linux.files import write_json
 from .site_map import Text
 
 MAX_ORIGINS = 100_000
-Verb = Literal["wrote", "created", "installed", "started", "enabled", "disabled"]
+Verb = Literal[
+    "wrote", "created", "installed", "started", "enabled", "disabled", "defined", "ran", "composed"
+]
 
 
 class Origin(BaseModel, frozen=True):

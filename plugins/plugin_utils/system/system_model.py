@@ -13,6 +13,7 @@ from pydantic import AfterValidator, Field, ModelWrapValidatorHandler, PrivateAt
 
 from ...module_utils.fault import fault_kinds
 from ...module_utils.faults._process_words import unit as full_unit_name
+from ...module_utils.linux.engine_containers import engine_of
 from ...module_utils.load.client_settings import with_options
 from ...module_utils.load.client_variables import SECRET_PREFIX, is_secret_variable
 from ...module_utils.mistake import Mistake, Mistakes, mistakes_in
@@ -310,6 +311,10 @@ class System(LoadAndPromises):
     def _something_to_kill(self) -> System:
         if any(step.command == KILL for step in self.reset) and not self.units:
             raise Mistake("reset", given=f"{KILL}, but no units", allowed=f"{KILL} with at least one unit")
+        if any(step.command == KILL for step in self.reset) and any(map(engine_of, self.units)):
+            raise Mistake(
+                "reset", given=f"{KILL}, for a container", allowed="a command such as `docker kill`"
+            )
         return self
 
     @model_validator(mode="after")

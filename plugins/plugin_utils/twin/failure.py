@@ -17,7 +17,7 @@ from ..inputs.printable import printable
 from .absent_hosts import AbsentHosts
 from .call_watch import Calls
 from .inherited_limits import describe_ceiling, limits_behind
-from .kernel_limits import beyond_containers
+from .kernel_limits import CONTAINERS, beyond_containers
 from .playbooks import FailedTask, PlaybookResult
 from .refusals import advise
 from .secret_stand_in import advise_stand_in
@@ -102,6 +102,11 @@ def _unit_hints(reports: Mapping[str, HostReport], file: str) -> Iterator[str]:
 
 
 def _needs_kernel(limit: str, file: str) -> str:
+    if limit == CONTAINERS:
+        return (
+            f"A twin's hosts {limit} only with `runs_containers: true` under `twin` in {file}, and only with "
+            "runc or crun. After a change of that key, run `testbed down` and `testbed up`."
+        )
     return (
         f"A container shares this machine's kernel, and cannot {limit}. "
         f"Set `provider: vm` in {file}, or skip the task with --skip-tags in twin.arguments."

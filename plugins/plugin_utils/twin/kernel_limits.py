@@ -19,8 +19,12 @@ SWAP = "have swap"
 KERNEL_FILES = "write to the kernel's files in /sys or /proc/sys"
 DEVICES = "use block devices"
 CONTAINERS = "run Docker or Podman"
+ORCHESTRATORS = "run Swarm or Kubernetes"
+CAPABILITIES = "give a container capabilities such as SYS_MODULE or SYS_TIME"
+CPU_LIMITS = "limit the CPU time of a container, on a machine with cgroup v1"
 SNAPS = "install snaps"
 ACTIONS = {"modprobe": MODULES, "lvg": DEVICES, "lvol": DEVICES, "parted": DEVICES, "snap": SNAPS}
+ACTIONS |= dict.fromkeys(("docker_swarm", "docker_swarm_service", "docker_stack"), ORCHESTRATORS)
 """What a container cannot do, by the last part of an action's name."""
 SIGNS = {
     MODULES: r"\b(modprobe|insmod|rmmod): |/proc/modules|/modules\.builtin",
@@ -33,6 +37,9 @@ SIGNS = {
     CONTAINERS: (
         r"(?i)(session key(ring)?|create keyring \S+|BPF_CGROUP_DEVICE\) failed): operation not permitted"
     ),
+    ORCHESTRATORS: r"(?i)failed to find (cpu|cpuset|memory) cgroup|open /dev/kmsg",
+    CAPABILITIES: r"invalid CapAdd: capability not supported",
+    CPU_LIMITS: r"NanoCPUs can not be set",
 }
 """The same, by a pattern in a failed task's message or a failed unit's log."""
 

@@ -13,6 +13,7 @@ from pydantic import BaseModel, Field, ValidationError
 
 from ...module_utils.faults._process_words import UNIT_TYPES
 from ...module_utils.lab.command import LabError
+from ...module_utils.linux.engine_containers import engine_of
 from ...module_utils.linux.socket_activation import AT_BOOT
 from ..engine.answers import Answer, problem_of
 from ..engine.hosts import Host
@@ -25,6 +26,7 @@ BASE_UNITS = (
     "packagekit", "unattended-upgrades", "apt-daily*", "networking", "ifup@*", "NetworkManager*", "cloud-*",
     "qemu-guest-agent", "acpid", "irqbalance", "haveged", "uuidd", "auditd", "chrony", "ntp", "ntpsec",
     "crond", "chronyd", "firewalld", "emergency", "rescue",
+    "containerd", "netavark-*", "podman",  # they only serve an engine
     "apache-htcacheclean",  # installing apache2 starts it, although the package leaves it disabled
 )  # fmt: skip
 
@@ -61,7 +63,8 @@ class Unit(BaseModel):
     @property
     def is_base(self) -> bool:
         """Whether every server has it, whatever its purpose."""
-        return any(fnmatchcase(self.name.rpartition(".")[0], pattern) for pattern in BASE_UNITS)
+        stem = self.name.rpartition(".")[0]
+        return not engine_of(self.name) and any(fnmatchcase(stem, pattern) for pattern in BASE_UNITS)
 
     @property
     def is_daemon(self) -> bool:

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A callback plugin for the user's Ansible: it records the files, packages and units of each task.
+"""A callback plugin for the user's Ansible: it records what each task looks after.
 
 That Ansible gets this file's text, so it imports nothing of the testbed, and works with old versions.
 """
@@ -8,6 +8,7 @@ That Ansible gets this file's text, so it imports nothing of the testbed, and wo
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
@@ -20,6 +21,12 @@ COPYING_MODULES = ("template", "copy", "assemble")
 FILE_MODULES = (*COPYING_MODULES, "file", "lineinfile", "blockinfile", "replace", "ini_file", "get_url")
 PACKAGE_MODULES = ("apt", "dnf", "dnf5", "yum", "package")
 UNIT_MODULES = ("systemd", "systemd_service", "service", "sysvinit")
+CONTAINER_MODULES = ("docker_container", "podman_container")
+COMPOSE_MODULES = ("docker_compose", "docker_compose_v2")
+RUNS_CONTAINER = re.compile(
+    r"\b(?:docker|podman) (?:container )?(?:run|create) [^;&|]*?--name[= ]['\"]?([\w.-]+)"
+)
+STARTS_PROJECT = re.compile(r"\b(?:docker|podman)[- ]compose (?:[^;&|]* )?up\b")
 TRUE_WORDS = ("true", "yes", "on", "y", "t", "1")
 
 
@@ -84,6 +91,16 @@ def _effects(
             yield "started", str(unit)
         if unit and arguments.get("enabled") is not None:
             yield "enabled" if str(arguments["enabled"]).lower() in TRUE_WORDS else "disabled", str(unit)
+    elif module in CONTAINER_MODULES and arguments.get("name"):
+        yield "defined", str(arguments["name"])
+    elif module in COMPOSE_MODULES and (folder := arguments.get("project_src")):
+        yield "composed", str(folder)
+    elif module in ("command", "shell"):
+        command = values.get("cmd") or ""
+        line = command if isinstance(command, str) else " ".join(map(str, command))
+        yield from (("ran", name) for name in RUNS_CONTAINER.findall(line))
+        if STARTS_PROJECT.search(line) and arguments.get("chdir"):
+            yield "composed", str(arguments["chdir"])
 
 
 def _first(values: Mapping[str, Any], *keys: str) -> Any:

@@ -17,6 +17,7 @@ from .downloads import COMMAND_MODULES
 from .hosts import Host
 from .plays import Play, Task
 from .releases import Release
+from .signs import Signs
 from .variables import UNKNOWN
 
 FIRST_WITHOUT_INCLUDE = (2, 16)
@@ -38,6 +39,11 @@ CONTAINER_MODULES = {
     "podman_pod", "podman_play",
 }  # fmt: skip
 CONTAINER_SERVICES = ("docker", "podman")
+ORCHESTRATORS = Signs(
+    modules=r"docker_(swarm\w*|stack\w*|node)",
+    roles=r"swarm|k3s|k0s|rke2|kubernetes|kubeadm|microk8s",
+    programs=r"docker\s+(swarm|stack\s+deploy|service\s+create)|k3s|k0s|rke2|kubeadm|kubelet|microk8s",
+)
 PYTHONS = re.compile(r"auto\w*|(/usr)?(/bin/)?(env )?python3")
 _CONTAINER_COMMAND = re.compile(
     r"\b(docker|podman)(\s+container)?\s+(run|start|build|stack\s+deploy|service\s+create|play|kube\s+play)\b"
@@ -228,17 +234,19 @@ def kernel_tasks(hosts: Sequence[Host]) -> Iterator[str]:
         )
 
 
-def container_tasks(hosts: Sequence[Host]) -> Iterator[str]:
-    """Yield a sentence on the tasks and the units that run containers on the hosts."""
+def container_places(hosts: Sequence[Host]) -> list[str]:
+    """Return the tasks, the units and the roles that run containers on the hosts."""
     places = [task.place for host in hosts for task in host.tasks if _runs_container(host, task)]
     places += [place for host in hosts for place, text in host.texts.items() if _CONTAINER_UNIT.search(text)]
     roles = [entry for host in hosts for play in host.plays for entry in play.roles.items()]
     places += [f"role {name}" for name, is_found in roles if not is_found and _CONTAINER_ROLE.search(name)]
-    if places:
-        yield (
-            f"The hosts run Docker or Podman ({few(places)}), which do not work inside a container. "
-            "Set `provider: vm`."
-        )
+    return places
+
+
+def orchestrator_tasks(hosts: Sequence[Host]) -> Iterator[str]:
+    """Yield a sentence on the tasks that set up Swarm or Kubernetes."""
+    if users := ORCHESTRATORS.users(hosts):
+        yield f"Swarm and Kubernetes do not work inside a container ({few(users)}). Set `provider: vm`."
 
 
 def _runs_container(host: Host, task: Task) -> bool:

@@ -69,6 +69,8 @@ class Proposal:
     warnings: Sequence[str]
     other_hosts: Sequence[str] = ()
     """The pattern for `twin.other_hosts`."""
+    container_places: Sequence[str] = ()
+    """The tasks that run Docker or Podman."""
 
 
 def propose(survey: Survey, hosts_per_group: int | None = None) -> Proposal:
@@ -90,7 +92,7 @@ def propose(survey: Survey, hosts_per_group: int | None = None) -> Proposal:
     downloads = {host: place for host, place in downloads.items() if host not in outside.notified_hosts}
     release = survey.distributions.release
     victim = next((host for host in hosts if host.tasks), hosts[0])
-    kernel = [*obstacles.kernel_tasks(kinds), *obstacles.container_tasks(kinds), *snap_tasks(kinds)]
+    kernel = [*obstacles.kernel_tasks(kinds), *obstacles.orchestrator_tasks(kinds), *snap_tasks(kinds)]
     kernel += device_warnings(kinds)
     warnings = [
         *obstacles.missing_parts(survey.plays, survey.installation),
@@ -128,6 +130,7 @@ def propose(survey: Survey, hosts_per_group: int | None = None) -> Proposal:
         outside=outside,
         warnings=warnings,
         other_hosts=pattern_for(reach.others, survey.hosts),
+        container_places=obstacles.container_places(kinds),
     )
 
 

@@ -29,14 +29,16 @@ testbed_id: {testbed_id}
 applications: [{name}]
 partition_tolerance: 1 # how many nodes faults may take down at once
 allow_outages: true # faults may also switch all nodes off, and fill their disks
-resource_limits: {{memory: 1G}} # of each node; a JVM often needs more
+resource_limits: {{{limits}}} # of each node; a JVM often needs more
 {image}
 twin:
 {twin}
 nodes: # the first interface has the default route
 {nodes}
 """
-PROVIDER = "# provider: vm # a container has no kernel modules, swap or devices, and cannot run Docker\n"
+PROVIDER = "# provider: vm # a container has no kernel modules, swap or devices"
+LIMITS = "memory: 1G"
+LIMITS_WITH_CONTAINERS = "memory: 2G, disk: 16G, pids: 4096"
 DOWNLOADS = (
     "# Tasks download from these hosts, which are blocked until you remove the # before them,",
     "# or say yes when `testbed up` asks.",
@@ -74,12 +76,19 @@ def cluster_text(name: str, testbed_id: str, how_to_run: Mapping[str, Any], prop
     return CLUSTER.format(
         name=scalar(name),
         testbed_id=testbed_id,
-        provider=PROVIDER if proposal.needs_kernel else "",
+        provider=_provider_line(proposal),
+        limits=LIMITS_WITH_CONTAINERS if proposal.container_places else LIMITS,
         image=printable(proposal.image_line, 1000),
         subnet=proposal.layout.lab_subnet,
         twin="\n".join(f"  {line}" for line in _twin_lines(how_to_run, proposal)),
         nodes="\n".join(_node_line(host, proposal) for host in proposal.hosts),
     )
+
+
+def _provider_line(proposal: Proposal) -> str:
+    if not proposal.needs_kernel:
+        return ""
+    return f"{PROVIDER}; a VM takes no `pids`\n" if proposal.container_places else f"{PROVIDER}\n"
 
 
 def system_text(name: str, load: str | None) -> str:
@@ -129,6 +138,8 @@ def _twin_lines(how_to_run: Mapping[str, Any], proposal: Proposal) -> Iterator[s
     yield f"floating_addresses: {flow_list(layout.floating)} # those that move between hosts"
     if layout.reserved:
         yield f"reserved_addresses: {flow_list(layout.reserved)} # not for the observer, which sends the load"
+    if proposal.container_places:
+        yield f"runs_containers: true # Docker or Podman, as in {printable(proposal.container_places[0])}"
     yield from _stand_in_lines(proposal.outside)
     if proposal.downloads:
         yield from DOWNLOADS

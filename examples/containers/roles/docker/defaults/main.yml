@@ -1,0 +1,2 @@
+---
+docker_not_at_boot: []

@@ -1,0 +1,3 @@
+---
+shop_api_restart: unless-stopped
+shop_worker_restart: unless-stopped
