@@ -436,9 +436,17 @@ def test_what_will_work_or_is_never_run_gets_no_warning(options):
         {"texts": role(template="[Container]\nImage=nginx")},
     ],
 )
-def test_a_site_that_runs_containers_is_told_to_use_virtual_machines(options):
-    proposal = proposed(**options)
-    (warning,) = (warning for warning in proposal.warnings if "Docker or Podman" in warning)
+def test_a_site_that_runs_containers_gets_the_key_and_the_room_for_them(options):
+    text = cluster_text(proposed(**options))
+    cluster = yaml.safe_load(text)
+    assert cluster["twin"]["runs_containers"] and {"disk", "pids"} < set(cluster["resource_limits"])
+    assert "provider: vm" not in text
+
+
+@pytest.mark.parametrize("task", ["docker_swarm: {}", "command: docker swarm init", "apt: name=kubeadm"])
+def test_a_site_with_swarm_or_kubernetes_is_told_to_use_virtual_machines(task):
+    proposal = proposed(tasks=f"[{task}]")
+    (warning,) = (warning for warning in proposal.warnings if "Kubernetes" in warning)
     assert "`provider: vm`" in warning and "\n# provider: vm" in cluster_text(proposal)
 
 

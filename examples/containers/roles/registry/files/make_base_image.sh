@@ -2,10 +2,9 @@
 # Usage: make_base_image.sh USER PASSWORD. Publishes an image with Python, Redis and BusyBox on this host.
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-cat /etc/apt/sources.list /etc/apt/sources.list.d/*.list > "$work/sources.list" 2> /dev/null || true
 . /etc/os-release
 mmdebstrap --quiet --variant=extract --include=busybox,redis-tools,python3.11 \
-  "$VERSION_CODENAME" "$work/root" "$work/sources.list" /etc/apt/sources.list.d/*.sources
+  "$VERSION_CODENAME" "$work/root" $(grep -rlE '^(deb |Types:)' /etc/apt/sources.list*)
 rm -rf "$work"/root/usr/share/doc "$work"/root/usr/share/locale "$work"/root/var/cache/apt
 chroot "$work/root" /bin/busybox --install -s /bin
 ln -s redis-check-rdb "$work/root/usr/bin/redis-server"
