@@ -6,7 +6,7 @@ major_changes:
     Each container on a twin's or an attached host is a unit, such as ``shop-api.docker``, with its own row, log, causes and fixes.
 bugfixes:
   - >-
-    A partition also cuts the packets that a host passes on, as to its containers. Behind a router, it missed them.
+    A partition also cuts the packets that a host passes on, as to its containers or as a balancer. Behind a router, it missed them.
   - >-
     A fault on a service that calls ``docker run`` also hits the container, and an OOM kill of a Quadlet no longer hits only ``conmon``.
   - >-

@@ -95,29 +95,26 @@ def exits_in(notes: Iterable[Note]) -> Iterator[dict[str, Any]]:
         for place, note in enumerate(own):
             if note["action"] == ENDED:
                 yield _exit_of(note, own[first:place], own[place + 1 : place + 2])
+            if note["action"] in (ENDED, "start"):
                 first = place + 1
 
 
 def _exit_of(ended: Note, before: Sequence[Note], after: Sequence[Note]) -> dict[str, Any]:
-    was_told = any(note["action"] == "kill" and note["number"] not in RELOADS for note in before)
+    was_signalled = any(note["action"] == "kill" and note["number"] not in RELOADS for note in before)
+    soon = [note for note in after if note["t_s"] - ended["t_s"] <= STOP_LAG_S]
+    was_stopped = _has("stop", [*before, *soon]) or _has("remove", soon)
     # Docker reports a restart when it is over, and Podman when it begins.
     was_restarted = engine_of(ended["unit"]) == engine_containers.PODMAN and _has("restart", before)
-    was_stopped = _has("stop", [note for note in after if note["t_s"] - ended["t_s"] <= STOP_LAG_S])
-    status = ended["number"]
-    result = container_units.result_of(status)
-    how: dict[str, Any] = {"code": "exited", "status": status} if status else {}
-    if result == "signal":
-        how = {"code": "killed", "status": status - 128}
-    if how.get("status") == signal.SIGKILL and _has("oom", before):
-        result = "oom-kill"
+    status = ended["number"]  # the judge knows the statuses that stand for signals
+    is_out_of_memory = status == 128 + signal.SIGKILL and _has("oom", before)
     return {
         "unit": ended["unit"],
         "invocation": f"{ended['container'][:12]}-{ended['wall_ns']}",
         "at_s": ended["t_s"],
         "wall_ns": ended["wall_ns"],
-        "asked": was_told or was_restarted or was_stopped,
-        "result": result,
-        **how,
+        "asked": was_signalled or was_restarted or was_stopped,
+        "result": "oom-kill" if is_out_of_memory else container_units.result_of(status),
+        **({"code": "exited", "status": status} if status else {}),
     }
 
 

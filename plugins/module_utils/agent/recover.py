@@ -10,10 +10,12 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
+from ..linux import container_units
 from ..linux.files import Lines, read_json
 from ..load.early_end import EarlyEnd
 from ..paths import RUNS, run_dir
 from ..run_clock import RunClock
+from .container_watch import EVENTS
 from .exits import MAIN_EXITS, MARKS
 from .ledger import OVER, Ledger
 from .problems import Problems
@@ -86,13 +88,15 @@ def recover(runs: Path = RUNS) -> None:
     problems = Problems()
     folders = sorted(path.parent for path in runs.glob("*/program.json"))
     for folder in folders:
-        for name in ("ledger.jsonl", "samples.jsonl", MARKS, MAIN_EXITS):
+        for name in ("ledger.jsonl", "samples.jsonl", MARKS, MAIN_EXITS, EVENTS):
             with problems.of(f"{name} of {folder.name}"):
                 Lines(folder / name).mend()
     UndoJournal().remove_unfinished()
     for run in sorted({entry["run"] for entry in UndoJournal().entries()}):
         with problems.of(run):
             revert_run(run)
+    with problems.of("stopped containers"):
+        container_units.start_stopped()
     for folder in folders:
         with problems.of(folder.name):
             if goes_on(folder):

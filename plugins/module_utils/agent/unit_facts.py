@@ -9,7 +9,6 @@ settings on restarts that packages ship.
 from __future__ import annotations
 
 import contextlib
-import os
 import re
 from collections.abc import Sequence
 from pathlib import Path
@@ -54,8 +53,6 @@ def _describe_unit(unit: str) -> dict[str, Any]:
 
 def _describe_container(container: Container) -> dict[str, Any]:
     compose = container.compose or {}
-    folder = compose.get("project.working_dir", "")
-    files = filter(None, compose.get("project.config_files", "").split(","))
     return {
         "name": container.name,
         "policy": container.policy,
@@ -63,8 +60,8 @@ def _describe_container(container: Container) -> dict[str, Any]:
         "restarts": container.restarts,
         "status": container.status,
         "compose_service": compose.get("service", ""),
-        "compose_folder": folder,
-        "compose_files": [os.path.normpath(Path(folder, name)) for name in files],
+        "compose_folder": compose.get("project.working_dir", ""),
+        "compose_files": container.compose_files,
         "starter": service_units.properties(STARTERS[container.engine], STARTER_PROPERTIES),
     }
 

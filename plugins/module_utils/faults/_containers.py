@@ -4,16 +4,20 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Sequence
 from ipaddress import IPv4Interface
 from pathlib import PurePosixPath
 from typing import Optional
 
-from ..linux import container_units, engine_containers
+from ..linux import container_units, engine_containers, processes
 from ..linux.engine_containers import STARTERS, Container
 from ..linux.files import read_json
 from ..packets.addresses import announced_addresses
 from ..paths import TIERS
+
+CLIENT_START_S = 10.0
+"""How long a client may take to start its container."""
 
 
 def under_test() -> list[Container]:
@@ -53,6 +57,17 @@ def with_own_mounts(path: str, restarted: Optional[str]) -> list[str]:
 
 def _overlap(path: str, other: str) -> bool:
     return PurePosixPath(path).is_relative_to(other) or PurePosixPath(other).is_relative_to(path)
+
+
+def out_of_sight(units: Sequence[str]) -> list[str]:
+    """Return why a fault on some units would hit only a client, whose container cannot be found."""
+    for client in engine_containers.running_clients():
+        process = processes.read_process(client.pid)
+        if client.service in units and {"run", "up"} & set(client.words) and process:
+            is_settled = time.clock_gettime(time.CLOCK_BOOTTIME) - process.started_s > CLIENT_START_S
+            if is_settled and not engine_containers.running([client.service]):
+                return [f"{client.service} runs `{process.name}`, but its container cannot be found"]
+    return []
 
 
 def without_client(units: Sequence[str]) -> list[str]:

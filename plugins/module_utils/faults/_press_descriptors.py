@@ -16,7 +16,7 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
-from ..linux import own_limits, processes
+from ..linux import engine_containers, own_limits, processes
 from ._press import Press
 from ._press_unit import ACTIVE, living, not_running
 
@@ -131,14 +131,17 @@ class DescriptorPress(Press):
         """Connect to a listener of the unit; without a free descriptor, the connection stays in its queue."""
         own = self._own()
         inodes = {inode for each in own for inode in _sockets(each["pid"])}
-        address = next(iter(_listeners(inodes)), None)
+        container = next((one for one in engine_containers.running([self.unit]) if one.networks), None)
+        process = str(container.pid) if container else "self"
+        address = next(iter(_listeners(inodes, process)), None)
         if address is None:
             return
         self.listens = True
-        with contextlib.suppress(OSError), socket.create_connection(address, timeout=ACCEPT_S):
+        target = (container.networks[0].address, address[1]) if container else address
+        with contextlib.suppress(OSError), socket.create_connection(target, timeout=ACCEPT_S):
             time.sleep(ACCEPT_S)
             self.accepting["asked"] += 1
-            self.accepting["not_accepted"] += _listeners(inodes).get(address, 0) > 0
+            self.accepting["not_accepted"] += _listeners(inodes, process).get(address, 0) > 0
 
     def _own(self) -> list[dict[str, Any]]:
         """Return the processes that still have this fault's limit, or a lower one of another fault."""
@@ -233,9 +236,11 @@ def _sockets(pid: int) -> set[int]:
     return inodes
 
 
-def _listeners(inodes: set[int]) -> dict[tuple[str, int], int]:
+def _listeners(inodes: set[int], process: str) -> dict[tuple[str, int], int]:
     backlogs: dict[tuple[str, int], int] = {}
     for name in ("tcp", "tcp6"):
         with contextlib.suppress(OSError):
-            backlogs.update(parse_listeners(Path(f"/proc/net/{name}").read_text(encoding="ascii"), inodes))
+            backlogs.update(
+                parse_listeners(Path(f"/proc/{process}/net/{name}").read_text(encoding="ascii"), inodes)
+            )
     return backlogs

@@ -9,14 +9,15 @@ from typing import Optional
 from ..linux import processes
 from ..linux.processes import Process
 from ._active import ActiveFaults
+from ._containers import out_of_sight
 
 ACTIVE = ActiveFaults("pressure")
 
 
 def not_running(unit: str) -> list[str]:
-    """Return an error if a unit has no running process."""
+    """Return an error if a unit has no running process, or only the client of a container."""
     if processes.of_units([unit]):
-        return []
+        return out_of_sight([unit])
     return [f"unit: given {unit!r}, which has no process on this node; allowed: a running service"]
 
 

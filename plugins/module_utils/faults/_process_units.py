@@ -8,6 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ..linux import service_units
+from ..linux.engine_containers import DOCKER, STARTERS, engine_of
 from ..linux.managed_units import managed_units
 from ..linux.processes import PROTECTED_UNITS
 from ..linux.service_units import UnitState
@@ -17,8 +18,17 @@ Undo = Mapping[str, Any]
 
 def ran_before(states: Iterable[UnitState], others: Iterable[Undo]) -> dict[str, bool]:
     """Return for each unit whether it runs, is about to, or is down only because of another fault."""
-    brought_back = {name for other in others for name, ran in other["units"].items() if ran}
+    brought_back = _brought_back(others)
     return {state.name: state.wanted or state.job or state.name in brought_back for state in states}
+
+
+def _brought_back(others: Iterable[Undo]) -> set[str]:
+    """Return the units that the heals of other faults will start."""
+    names: set[str] = set()
+    for other in others:
+        names.update(name for name, ran in other["units"].items() if ran)
+        names.update(other.get("dependents", ()))
+    return names
 
 
 def being_stopped(before: Mapping[str, UnitState], now: Mapping[str, UnitState]) -> list[str]:
@@ -26,13 +36,15 @@ def being_stopped(before: Mapping[str, UnitState], now: Mapping[str, UnitState])
     return [name for name, state in now.items() if state.stopping and state.job and not before[name].stopping]
 
 
-def surroundings(states: Sequence[UnitState], others: Iterable[Undo] = ()) -> dict[str, list[str]]:
+def surroundings(states: Sequence[UnitState], others: Sequence[Undo] = ()) -> dict[str, list[str]]:
     """Return what else a heal looks after, for the undo record of a fault on these units."""
     own = {state.name for state in states}
     dependents: list[str] = []
+    brought_back = _brought_back(others)
     newest = states
     while further := sorted({name for state in newest for name in state.dependents} - own - set(dependents)):
-        newest = [state for state in service_units.show(further) if state.wanted and _may_start(state.name)]
+        ran = (state for state in service_units.show(further) if state.wanted or state.name in brought_back)
+        newest = [state for state in ran if _may_start(state.name)]
         own.update(further)
         dependents += [state.name for state in newest]
     sockets = service_units.show([name for state in states for name in state.sockets])
@@ -79,7 +91,9 @@ def start_again(undo: Undo, others: Sequence[Undo]) -> list[str]:
     service_units.start([state.name for state in had_processes if service_units.is_emptied(state)], "restart")
     wanted = [name for name in undo.get("dependents", ()) if name not in _left_alone(others)]
     stopped = [state for state in service_units.show(wanted if states else ()) if not state.wanted]
-    _start([state.name for state in stopped])
+    # A container that has outlived Docker ends when Docker starts again.
+    outliving = filter(engine_of, wanted if STARTERS[DOCKER] in down else ())
+    _start(list(dict.fromkeys([*(state.name for state in stopped), *outliving])))
     return [state.name for state in stopped if not (state.job or state.is_upheld or state.triggers)]
 
 

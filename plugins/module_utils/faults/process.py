@@ -283,7 +283,9 @@ class ProcessFault(Fault):
                 return [f"program: {not_allowed(program['program'], names)}"]
         if program["action"] == "terminate" and inside.ignores_sigterm(program["units"]):
             return ["the container's first process has no handler for SIGTERM; give it `init: true`"]
-        if reasons := _containers.without_client(program["units"]):
+        if reasons := _containers.without_client(program["units"]) or _containers.out_of_sight(
+            program["units"]
+        ):
             return reasons
         if set(program["units"]) <= set(unit_exits.invocations()):  # they are running
             return []

@@ -23,8 +23,8 @@ from .engine_containers import DOCKER, PODMAN, STARTERS, Container, wall_ns
 DOCKER_SOCKET = "/run/docker.sock"
 ANSWER_S = 20.0
 ENDED = "die"
-DOCKER_ACTIONS = (ENDED, "oom", "kill", "stop", "restart")
-PODMAN_ACTIONS = ("died", "kill", "stop", "restart")
+DOCKER_ACTIONS = (ENDED, "start", "oom", "kill", "stop", "restart")
+PODMAN_ACTIONS = ("died", "start", "kill", "stop", "restart", "remove")
 MAX_LINE_BYTES = 2**20
 _FRAME = struct.Struct(">4xI")
 

@@ -12,9 +12,13 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from .engine_containers import DOCKER, PODMAN, STARTERS, Container
+from ..paths import STATE
+from .engine_containers import DOCKER, PODMAN, STARTERS, Container, containers
+from .files import sync, write_json
 
 TRANSIENT_UNITS = Path("/run/systemd/transient")
+STOPPED = STATE / "stopped-containers"
+"""Has a note on each container that a fault has stopped. Docker remembers a stop beyond a reboot."""
 JOB_PREFIX = "foundation-testbed-container-"
 JOB_S = 120
 FIRST_SIGNAL_STATUS = 129
@@ -124,6 +128,13 @@ def run_job(
         "UnsetEnvironment=INVOCATION_ID",  # or Podman leaves the container's monitor in this unit
         "KillMode=process",
     ]
+    note = STOPPED / container.id
+    if verb != "stop":
+        settings.append(f"ExecStartPost=rm -f {note}")
+    elif container.policy == "unless-stopped":
+        STOPPED.mkdir(parents=True, exist_ok=True)
+        write_json(note, container.unit, durable=True)
+        sync(STOPPED)
     command = [
         "systemd-run",
         "--quiet",
@@ -134,6 +145,17 @@ def run_job(
         *(container.engine, verb, *options, container.id),
     ]
     return subprocess.run(command, capture_output=True, text=True, check=False, timeout=2 * JOB_S)
+
+
+def start_stopped() -> None:
+    """After a boot, start the containers that Docker leaves down only because a fault has stopped them."""
+    stopped = {path.name for path in STOPPED.glob("[0-9a-f]*")}
+    for container in containers([DOCKER]) if stopped else ():
+        if container.id in stopped and container.was_stopped:
+            stopped.remove(container.id)
+            run_job(container, "start")
+    for name in stopped:
+        (STOPPED / name).unlink(missing_ok=True)
 
 
 def _jobs(container: Container) -> list[str]:

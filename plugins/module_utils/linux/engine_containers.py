@@ -13,12 +13,16 @@ from __future__ import annotations
 
 import contextlib
 import json
+import math
 import os
 import re
 import subprocess
+import threading
+import time
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import asdict, dataclass, replace
 from datetime import datetime
+from itertools import starmap, takewhile
 from pathlib import Path
 from typing import Any, NamedTuple, Optional
 
@@ -35,18 +39,22 @@ PODMAN_DATABASES = ("db.sql", "db.sql-wal", "libpod/bolt_state.db")
 PODMAN_SCOPES = ("/sys/fs/cgroup/machine.slice", "/sys/fs/cgroup/systemd/machine.slice")
 OWNERS = Path("/run/foundation-testbed/container-owners")
 """Has the service of each container that has one, as a fault may kill the client that shows this."""
-INSPECT_S = 20.0
+INSPECTED = OWNERS.with_name("podman.json")
+"""Podman's last answer. It saves the next process a question, and lets a heal go on while Podman fails."""
+INSPECT_S = 10.0
+CLIENTS_AGAIN_S = 1.0
 CLIENTS = ("docker", "docker-compose", "podman", "podman-compose")
 POLICIES = ("on-failure", "unless-stopped", "always")
+LISTED = "all containers are listed"
 COMPOSE = "com.docker.compose."
 _ID = "[0-9a-f]{64}"
-_GROUP = re.compile(rf"/(docker|libpod)[-/]({_ID})")
+_GROUP = re.compile(rf"/(libpod-|docker-|)({_ID})")
 _UNIT = re.compile(rf".+\.({DOCKER}|{PODMAN})(\.service)?")
 _TIME = re.compile(r"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d+))?(Z|[+-]\d\d:\d\d)")
 
 _files: dict[Path, tuple[object, Any]] = {}
-_inspected: dict[object, list[Container]] = {}
-_owners: dict[str, str] = {}
+_owners: dict[str, tuple[str, float]] = {}
+"""By each run of a container, its service, and until when that is known."""
 
 
 class Published(NamedTuple):
@@ -72,6 +80,7 @@ class Client(NamedTuple):
     service: str
     words: Sequence[str]
     folder: str
+    pid: int = 0
 
 
 @dataclass(frozen=True)
@@ -110,6 +119,14 @@ class Container:
     def invocation(self) -> str:
         """What tells its last start from any other."""
         return f"{self.id[:12]}-{self.started_ns}"
+
+    @property
+    def compose_files(self) -> list[str]:
+        """The paths of its Compose files. Compose 1 has recorded them as they were typed."""
+        compose = self.compose or {}
+        home = compose.get("project.working_dir", "")
+        given = map(Path, filter(None, compose.get("project.config_files", "").split(",")))
+        return [str(path if path.is_absolute() else Path(home, path.name)) for path in given]
 
     @property
     def runs_once(self) -> bool:
@@ -216,30 +233,41 @@ def waits_for(client: Client, container: Container) -> bool:
     words = set(client.words)
     compose = container.compose or {}
     if "up" in words and compose:
-        files = compose.get("project.config_files", "").split(",")
         home = compose.get("project.working_dir", "")
         paths = {os.path.normpath(Path(client.folder, word)) for word in words}
         if words & {"-f", "--file"}:
-            is_its_project = os.path.normpath(Path(home, files[0])) in paths
+            is_its_project = not paths.isdisjoint(container.compose_files)
         else:
             is_its_project = home in (client.folder, *paths)
         return is_its_project and not words & {"-d", "--detach", "--wait"}
     is_named = bool(words & {container.name, container.id, container.id[:12]})
     if "run" in words:
         is_its_own = is_named if "--name" in words else container.image in words
-        return is_its_own and container.is_attached and not words & {"-d", "--detach"}
+        # Podman does not record a detached start. The container's own command may have a `-d`, too.
+        image = container.image.rpartition("/")[2].partition(":")[0]
+        options = takewhile(
+            lambda word: word.rpartition("/")[2].partition(":")[0] != image or word == container.name,
+            client.words,
+        )
+        is_detached = container.engine == PODMAN and not {"-d", "--detach"}.isdisjoint(options)
+        return is_its_own and container.is_attached and not is_detached
     attaches = "start" in words and bool(words & {"-a", "-ai", "-ia", "--attach"})
     return is_named and (attaches or bool(words & {"attach", "wait"}))
 
 
 def containers(engines: Collection[str] = (DOCKER, PODMAN), remembers: bool = True) -> list[Container]:
     """Return the containers of some engines, also those that do not run. The last to start come last."""
-    recorded = [*(_of_docker() if DOCKER in engines else ()), *(_of_podman() if PODMAN in engines else ())]
-    unknown = [container for container in recorded if container.invocation not in _owners]
-    clients = list(_clients()) if unknown else []
+    recorded = list(_of_docker()) if DOCKER in engines else []
+    if PODMAN in engines:
+        recorded += _of_podman(remembers)
+    now_s = time.monotonic()
+    unknown = [container for container in recorded if _owners.get(container.invocation, ("", 0.0))[1] < now_s]
+    clients = list(running_clients()) if unknown else []
     for container in unknown:
-        _owners[container.invocation] = container.owner or _find_owner(container, clients, remembers)
-    owned = [replace(container, owner=_owners[container.invocation]) for container in recorded]
+        owner = container.owner or _find_owner(container, clients, remembers)
+        # After a boot, Docker may start a container before the command that then waits for it.
+        _owners[container.invocation] = (owner, math.inf if owner else now_s + CLIENTS_AGAIN_S)
+    owned = [replace(container, owner=_owners[container.invocation][0]) for container in recorded]
     return sorted(owned, key=lambda container: container.started_ns)
 
 
@@ -269,7 +297,7 @@ def groups_of(units: Collection[str]) -> list[str]:
 def unit_in(groups: str) -> str:
     """Return the unit of the container in the text of /proc/PID/cgroup; empty if there is none."""
     match = _GROUP.search(groups)
-    candidates = containers([DOCKER if match[1] == DOCKER else PODMAN]) if match else ()
+    candidates = containers([PODMAN if match[1] == "libpod-" else DOCKER]) if match else ()
     return next((container.unit for container in candidates if match and container.id == match[2]), "")
 
 
@@ -307,22 +335,46 @@ def _read(path: Path, reader: Any) -> Any:
     return _files[path][1]
 
 
-def _of_podman() -> list[Container]:
+def _of_podman(remembers: bool) -> list[Container]:
     """Ask Podman, unless its database has not changed. It has no daemon that this could start."""
     ids = sorted(folder.name for folder in _folders_in(PODMAN_ROOT / "overlay-containers"))
     if not ids:
         return []
     paths = (PODMAN_ROOT / name for name in PODMAN_DATABASES)
-    version = (*ids, *(path.stat().st_ctime_ns for path in paths if path.exists()))
-    if version not in _inspected:
-        with contextlib.suppress(OSError, ValueError, KeyError, subprocess.SubprocessError):
-            command = [PODMAN, "container", "inspect", *ids]
-            output = subprocess.run(command, capture_output=True, check=False, timeout=INSPECT_S).stdout
-            records = [record for record in json.loads(output) if not record.get("IsInfra")]
-            fresh = [parse_container(PODMAN, record) for record in records]
-            _inspected.clear()
-            _inspected[version] = fresh
-    return next(iter(_inspected.values()), [])
+    version = [*ids, *(path.stat().st_ctime_ns for path in paths if path.exists())]
+    last_version, last = None, []
+    with contextlib.suppress(OSError, ValueError, TypeError):
+        last_version, last = _read(INSPECTED, _stored_answer)
+    if version == last_version:
+        return last
+    try:
+        command = [PODMAN, "container", "inspect", *ids]
+        output = subprocess.run(command, capture_output=True, check=False, timeout=INSPECT_S).stdout
+        fresh = [
+            parse_container(PODMAN, record) for record in json.loads(output) if not record.get("IsInfra")
+        ]
+    except (OSError, ValueError, KeyError, subprocess.SubprocessError):
+        return last
+    if remembers:
+        _note(INSPECTED, json.dumps([version, list(map(asdict, fresh))]))
+    return fresh
+
+
+def _stored_answer(path: Path) -> tuple[object, list[Container]]:
+    version, records = json.loads(path.read_bytes())
+    for record in records:
+        record["networks"] = list(starmap(Network, record["networks"]))
+        record["published"] = list(starmap(Published, record["published"]))
+    return version, [Container(**record) for record in records]
+
+
+def _note(path: Path, text: str) -> None:
+    """Replace a file in /run, so that no other process or thread reads a part of it."""
+    fresh = path.with_name(f".{path.name}.{threading.get_native_id()}")
+    with contextlib.suppress(OSError):
+        path.parent.mkdir(parents=True, exist_ok=True)
+        fresh.write_text(text, encoding="utf-8")
+        fresh.replace(path)
 
 
 def _folders_in(folder: Path) -> list[Path]:
@@ -336,19 +388,19 @@ def _find_owner(container: Container, clients: Sequence[Client], remembers: bool
     note = OWNERS / container.id
     owner = next((client.service for client in clients if waits_for(client, container)), "")
     if owner and remembers:
-        with contextlib.suppress(OSError):
-            OWNERS.mkdir(parents=True, exist_ok=True)
-            note.write_text(owner, encoding="utf-8")
+        _note(note, owner)
     return owner or _text(note)
 
 
-def _clients() -> Iterator[Client]:
+def running_clients() -> Iterator[Client]:
+    """Yield the commands of the engines that run in services."""
     for process in PROC.glob("[0-9]*"):
         if _text(process / "comm").strip() in CLIENTS:
             service = re.search(r"/([^/\n]+\.service)(?:/|$)", _text(process / "cgroup"), re.MULTILINE)
             with contextlib.suppress(OSError):
                 if service:
-                    yield Client(service[1], _words_of(process.name), str((process / "cwd").readlink()))
+                    folder = str((process / "cwd").readlink())
+                    yield Client(service[1], _words_of(process.name), folder, int(process.name))
 
 
 def _words_of(pid: str) -> list[str]:
@@ -369,6 +421,7 @@ def main() -> None:
     for container in containers(remembers=False):
         if container.pid and not (container.owner or container.runs_once):
             print(f"{container.unit} loaded active running")
+    print(LISTED)
 
 
 if __name__ == "__main__":

@@ -100,8 +100,7 @@ def read_process(pid: int) -> Optional[Process]:
         unit = parse_unit(groups)
     except (OSError, ValueError):
         return None
-    if not unit.endswith(".service"):
-        unit = engine_containers.unit_in(groups) or unit
+    unit = engine_containers.unit_in(groups) or unit
     return None if state in ENDED else Process(pid, start, name, state, unit)
 
 

@@ -10,6 +10,7 @@ accidents, and no attack.
 from __future__ import annotations
 
 import contextlib
+import errno
 import json
 import os
 import re
@@ -33,6 +34,9 @@ CAPABILITIES = (
     "SYS_MODULE", "SYS_RAWIO", "SYS_CHROOT", "SYS_PTRACE", "SYS_PACCT", "SYS_ADMIN", "SYS_BOOT", "SYS_NICE",
     "SYS_RESOURCE", "SYS_TIME", "SYS_TTY_CONFIG", "MKNOD", "LEASE", "AUDIT_WRITE", "AUDIT_CONTROL", "SETFCAP",
 )  # fmt: skip
+# Flags of mount(2).
+READ_ONLY = 1
+REMOUNT = 32
 AUTHORITY_FOLDERS = ("/usr/local/share/ca-certificates", "/etc/pki/ca-trust/source/anchors")
 BUNDLES = ("etc/ssl/certs/ca-certificates.crt", "etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem")
 BUNDLE_IN_CONTAINER = "/dev/foundation-testbed-trust.crt"
@@ -56,6 +60,8 @@ def fit(spec: Spec, host: Host) -> list[str]:
     linux = spec.setdefault("linux", {})
     process = spec.setdefault("process", {})
     _close_kernel(spec, host)
+    if "CAP_SYS_ADMIN" in (process.get("capabilities") or {}).get("bounding", ()):
+        _keep_kernel_closed(linux)
     lacking = [*_drop_shared_keys(linux), *_drop_capabilities(process, host), *_cap_limits(process, host)]
     for key, controller in CONTROLLERS.items():
         if controller not in host.controllers:
@@ -77,6 +83,30 @@ def _close_kernel(spec: Spec, host: Host) -> None:
         mount["options"] = [*(option for option in mount.get("options", ()) if option != "rw"), "ro"]
     covered = {mount["destination"] for mount in mounts}
     mounts += [_read_only(path, path) for path in OWN_FIGURES if path not in covered]
+
+
+def _keep_kernel_closed(linux: Spec) -> None:
+    """Stop the two usual ways in which a container that may mount opens the kernel's files again."""
+    linux["maskedPaths"] = [
+        *(linux.get("maskedPaths") or ()),
+        "/proc/sys/fs",
+    ]  # binfmt_misc is mounted in there
+    remounts_writable = {
+        "index": 3,
+        "value": REMOUNT | READ_ONLY,
+        "valueTwo": REMOUNT,
+        "op": "SCMP_CMP_MASKED_EQ",
+    }
+    rules = [
+        {"names": ["mount"], "action": "SCMP_ACT_ERRNO", "args": [remounts_writable]},
+        # Without the newer calls, programs use mount(2).
+        {
+            "names": ["fsopen", "fspick", "open_tree", "mount_setattr"],
+            "action": "SCMP_ACT_ERRNO",
+            "errnoRet": errno.ENOSYS,
+        },
+    ]
+    linux["seccomp"] = linux.get("seccomp") or {"defaultAction": "SCMP_ACT_ALLOW", "syscalls": rules}
 
 
 def _shows_kernel(mount: Spec) -> bool:

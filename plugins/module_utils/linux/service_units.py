@@ -243,7 +243,9 @@ def _for_container(
     command: Sequence[str], container: Container, starter: container_units.Starter
 ) -> subprocess.CompletedProcess[str]:
     verb, *options = command
-    if verb in ("start", "stop", "restart"):
+    # Early in a boot, a job would wait for the engine, and that for the recovery which has asked for the job.
+    has_nothing_to_stop = not (container.pid or starter.is_up or "--no-block" in options)
+    if verb in ("start", "restart") or (verb == "stop" and not has_nothing_to_stop):
         return container_units.run_job(container, verb, waits="--no-block" not in options)
     lines = []
     if verb == "show":

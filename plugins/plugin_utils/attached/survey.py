@@ -58,6 +58,8 @@ class RunningHost:
     """The installed services that do not start at boot."""
     site_names: Sequence[str] = ()
     """The names that its web servers answer to."""
+    lacks_containers: bool = False
+    """Whether it runs Docker, but could not list its containers."""
 
 
 class SenderRank(NamedTuple):
@@ -96,6 +98,7 @@ def read_host(groups: Sequence[str], outputs: Sequence[str]) -> RunningHost:
             map(short_unit, re.findall(r"^(\S{1,200}\.service) +disabled\b", text, re.MULTILINE))
         ),
         site_names=read_names(text, services),
+        lacks_containers="docker" in services and engine_containers.LISTED not in text,
     )
 
 

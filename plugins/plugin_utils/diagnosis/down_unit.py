@@ -115,7 +115,7 @@ def end_words(ended: Exit) -> str:
     """Return how a unit has ended, such as `a crash`."""
     if ended.result in ENDS:
         return ENDS[ended.result]
-    if ended.code == "exited":
+    if ended.code == "exited" and ended.result != "signal":
         return f"an exit with status {ended.status}"
     # Another command of the unit, such as its ExecStop, may have failed too, and then gives the result.
     return "a crash" if ended.code else "a failure"

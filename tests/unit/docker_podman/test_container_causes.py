@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Why a container stays down, where it is defined, and the fix; each with the nearest facts that show none."""
+"""Why a container stays down, where it is defined, and the fix, with the nearest facts that show none."""
 
 from __future__ import annotations
 

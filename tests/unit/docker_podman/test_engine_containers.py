@@ -48,7 +48,15 @@ UP, STARTING, DOWN = Starter(True, False), Starter(False, True), Starter(False, 
 @pytest.fixture
 def docker(tmp_path, monkeypatch):
     """Return a function that writes a container as Docker does."""
-    for name in ("DOCKER_ROOT", "DOCKER_PID", "DOCKER_SETTINGS", "PODMAN_ROOT", "PROC", "OWNERS"):
+    for name in (
+        "DOCKER_ROOT",
+        "DOCKER_PID",
+        "DOCKER_SETTINGS",
+        "PODMAN_ROOT",
+        "PROC",
+        "OWNERS",
+        "INSPECTED",
+    ):
         monkeypatch.setattr(engine_containers, name, tmp_path / name)
     monkeypatch.setattr(engine_containers, "_owners", {})
 
@@ -152,7 +160,7 @@ def test_a_list_of_services_and_containers_is_answered_in_its_order(docker, monk
         ("docker run --rm --name api image", True),
         ("docker run --rm image", True),
         ("docker run --rm --name other image", False),
-        ("docker run -d --name api image", False),
+        ("docker run --name api image serve -d /data", True),
         ("docker start -a api", True),
         ("docker start api", False),
         ("docker rm -f api", False),
@@ -220,11 +228,43 @@ def notes(*events, name=API):
         ([(1, "die", 0), (1.1, "stop", 0)], [True]),
         ([(1, "die", 139), (9, "stop", 0)], [False]),
         ([(1, "kill", 1), (5, "die", 139)], [False]),
-        ([(1, "kill", 15), (2, "die", 0), (2, "stop", 0), (3, "restart", 0), (5, "die", 139)], [True, False]),
+        (
+            [
+                (1, "kill", 15),
+                (2, "die", 0),
+                (2, "stop", 0),
+                (3, "start", 0),
+                (3, "restart", 0),
+                (5, "die", 139),
+            ],
+            [True, False],
+        ),
     ],
 )
 def test_an_exit_is_asked_for_only_by_its_own_stop(events, asked):
     assert [ended["asked"] for ended in container_watch.exits_in(notes(*events))] == asked
+
+
+def test_podman_s_restart_by_policy_excuses_no_later_crash():
+    looping = [(1, "die", 137), (1, "restart", 0), (1, "start", 0), (2, "die", 137)]
+    replaced = [
+        (3, "start", 0),
+        (4, "restart", 0),
+        (5, "die", 137),
+        (5, "start", 0),
+        (7, "die", 137),
+        (7, "remove", 0),
+    ]
+    ends = container_watch.exits_in(notes(*looping, *replaced, name="db.podman.service"))
+    assert [ended["asked"] for ended in ends] == [False, False, True, True]
+
+
+@pytest.mark.parametrize(
+    ("command", "waits"), [("run -d --name db redis", False), ("run --name db redis -d", True)]
+)
+def test_podman_s_own_option_tells_a_detached_start(command, waits):
+    container = Container("podman", ID, "db", "docker.io/library/redis:7", is_attached=True)
+    assert waits_for(Client("db.service", ["podman", *command.split()], "/"), container) == waits
 
 
 @pytest.mark.parametrize(
@@ -233,8 +273,8 @@ def test_an_exit_is_asked_for_only_by_its_own_stop(events, asked):
         ([(1, "die", 0)], (None, None, "success")),
         ([(1, "die", 3)], ("exited", 3, "exit-code")),
         ([(1, "die", 255)], ("exited", 255, "exit-code")),
-        ([(1, "die", 139)], ("killed", 11, "signal")),
-        ([(1, "oom", 0), (1, "die", 137)], ("killed", 9, "oom-kill")),
+        ([(1, "die", 139)], ("exited", 139, "signal")),
+        ([(1, "oom", 0), (1, "die", 137)], ("exited", 137, "oom-kill")),
     ],
 )
 def test_an_exit_that_was_noted_twice_has_systemd_s_form_once(events, how):

@@ -90,7 +90,7 @@ def test_an_image_keeps_its_own_authorities_and_variables(tmp_path):
 
 
 def test_only_a_module_that_the_kernel_could_load_is_missing():
-    loadable = "kernel/fs/overlayfs/overlay.ko.xz:\nkernel/drivers/net/veth.ko: kernel/a.ko\nkernel/b.ko: bridge.ko\n"
+    loadable = "fs/overlay.ko.xz:\nnet/veth.ko: kernel/a.ko\nkernel/b.ko: bridge.ko\n"
     assert missing_modules(loadable, ["veth"]) == ["overlay"]
 
 

@@ -103,7 +103,7 @@ def _of_policy(down: DownUnit, container: ContainerFacts) -> Diagnosis | None:
         title=f"{down.name} stays down after {event}",
         cause=f"{down.name} not restarted",
         why=[f"Nothing started {down.name_and_host} after {event}: it has {policy}."],
-        log=down.first_error if ended and ended.code == "exited" else "",
+        log=down.first_error if ended and ended.result == "exit-code" else "",
         where=places.of_start(down.scene, down.node, down.unit),
         topic=topic,
         remedy=_remedy(down, container),

@@ -105,6 +105,10 @@ def new_attached(
             if problem := host_name_problem(host):
                 raise InputError(problem.with_advice("or leave it out with -- --limit"))
             hosts[host] = survey.read_host(login.groups, login.outputs)
+            if hosts[host].lacks_containers:
+                warnings.append(
+                    f"{host} has no `python3` to list its containers. Add each to `units` as NAME.docker."
+                )
         else:
             warnings.append(f"{host} is left out, as its connection is {login.transport} and not ssh.")
     if len(hosts) < 2:
