@@ -51,7 +51,8 @@ FURTHER_ENGINES = f"""
           [Install]
           WantedBy=multi-user.target
     - systemd: {{name: quadlet, state: started, daemon_reload: true}}
-    - command: podman run -d --name bare --restart always -p 6381:6379 {{{{ site_base_image }}}} {REDIS}
+    - command: >-
+        podman run -d --replace --name bare --restart always -p 6381:6379 {{{{ site_base_image }}}} {REDIS}
     - systemd: {{name: podman-restart, enabled: true}}
 """
 

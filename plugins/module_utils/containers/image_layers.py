@@ -40,8 +40,8 @@ def own_layers(stores: Path) -> dict[str, Path]:
 def linked_layers(stores: Path) -> set[str]:
     """Return the names of the layers for which the node's disk has only a link."""
     tops = [top for top in (DOCKER_LAYERS, PODMAN_LAYERS) if is_plain(stores, top)]
-    links = [path for top in tops for path in (stores / top).glob("*/diff") if path.is_symlink()]
-    return {_name(link.relative_to(stores)) for link in links}
+    folders = [top / layer.name / "diff" for top in tops for layer in (stores / top).glob("*")]
+    return {_name(folder) for folder in folders if (stores / folder).is_symlink()}
 
 
 def _name(folder: Path) -> str:

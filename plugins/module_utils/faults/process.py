@@ -14,6 +14,7 @@ import signal
 import threading
 import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from functools import partial
 from typing import Any, Callable, ClassVar, Optional
 
 from ..fault import UNIT, Context, Fault, Row, Targets
@@ -182,7 +183,8 @@ class ProcessFault(Fault):
         self.is_managed = "units" in self.program and managed_units().issuperset(self.program["units"])
         for_s = round((context.end_wall_ns - context.start_wall_ns) / 1e9, 3)
         shortest_ban_s = SHORTEST_BAN_IN_EPISODE_S if context.in_episode else SHORTEST_BAN_S
-        self.bans = for_s >= shortest_ban_s and not self.is_managed
+        are_containers = all(map(engine_containers.engine_of, self.program.get("units", ())))
+        self.bans = for_s >= shortest_ban_s and not (self.is_managed or are_containers)
         self.name = marker_name(context.run, context.fault_id)
         self.marker = ACTIVE.path(self.name)
         self.before: dict[str, service_units.UnitState] = {}
@@ -349,6 +351,7 @@ class ProcessFault(Fault):
         """Apply the fault, then start whatever must keep running until its end."""
         undo = self.undo()
         ACTIVE.add(self.name, undo)
+        containers = engine_containers.outside_units(self.before) if self.hold else []
         self.began_s = time.monotonic()
         if self.action == "pause":
             self.hits.stop_all()
@@ -356,11 +359,13 @@ class ProcessFault(Fault):
         elif self.action == "restart":
             self._restart()
         elif self.action == "terminate":
-            self._terminate()
+            self.hits.send(signal.SIGTERM, self._targets())
         else:
             self.hits.kill_all()
         if self.action == "crash_loop":
             self._keep(self.hits.kill_all, float(self.program["interval_s"]))
+        if containers:
+            self._keep(partial(self._end_new_runs, {one.invocation for one in containers}), PAUSE_LOOK_S)
         if self.hold:
             # The processes are dead already; a busy systemd must not postpone the start in the ledger.
             threading.Thread(target=self._keep_down, daemon=True).start()
@@ -369,14 +374,11 @@ class ProcessFault(Fault):
         self.keeper = Keeper(self.marker, step, interval_s)
         self.keeper.start()
 
-    def _terminate(self) -> None:
-        """Send SIGTERM. A container that must stay down gets it from its engine, which then leaves it."""
-        stopped_by_engine = engine_containers.named(list(self.before)) if self.hold else {}
-        for process in self._targets():
-            if process.unit in stopped_by_engine:
-                self.hits.note(process)
-            else:
-                self.hits.send(signal.SIGTERM, [process])
+    def _end_new_runs(self, earlier: Collection[str]) -> None:
+        """Kill a container that its policy has restarted before its engine was told to stop it."""
+        for container in engine_containers.outside_units(self.before):
+            if container.invocation not in earlier:
+                self.hits.send(signal.SIGKILL, list(filter(None, [processes.read_process(container.pid)])))
 
     def _restart(self) -> None:
         for process in self._targets():
@@ -393,8 +395,6 @@ class ProcessFault(Fault):
         sockets = [] if self.is_managed else self.undo()["sockets"]
         with held(self.marker) as there:
             try:
-                if there and self.action == "kill":
-                    service_units.end_containers(list(self.before))
                 if there and sockets:  # without the units that require only a socket
                     service_units.systemctl(
                         "stop", "--no-block", "--job-mode=ignore-requirements", "--", *sockets

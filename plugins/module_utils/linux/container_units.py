@@ -8,7 +8,6 @@ import os
 import shutil
 import subprocess
 import time
-from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
 
@@ -111,9 +110,7 @@ def lacks_client(container: Container) -> bool:
     return shutil.which(container.engine) is None
 
 
-def run_job(
-    container: Container, verb: str, waits: bool = False, options: Sequence[str] = ()
-) -> subprocess.CompletedProcess[str]:
+def run_job(container: Container, verb: str, waits: bool = False) -> subprocess.CompletedProcess[str]:
     """Start, stop or restart a container after its earlier jobs; the caller checks the exit status.
 
     A job is a unit, so that it outlives the agent, and waits for the engine at a boot.
@@ -142,7 +139,7 @@ def run_job(
         *([] if waits else ["--no-block"]),
         f"--unit={JOB_PREFIX}{container.id[:12]}-{time.monotonic_ns():020}-{verb}",
         *(f"--property={setting}" for setting in settings),
-        *(container.engine, verb, *options, container.id),
+        *(container.engine, verb, container.id),
     ]
     return subprocess.run(command, capture_output=True, text=True, check=False, timeout=2 * JOB_S)
 

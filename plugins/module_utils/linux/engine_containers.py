@@ -42,6 +42,7 @@ OWNERS = Path("/run/foundation-testbed/container-owners")
 INSPECTED = OWNERS.with_name("podman.json")
 """Podman's last answer. It saves the next process a question, and lets a heal go on while Podman fails."""
 INSPECT_S = 10.0
+BUSY_S = 0.5
 CLIENTS_AGAIN_S = 1.0
 CLIENTS = ("docker", "docker-compose", "podman", "podman-compose")
 POLICIES = ("on-failure", "unless-stopped", "always")
@@ -284,14 +285,15 @@ def running(units: Optional[Collection[str]] = None) -> list[Container]:
     return [container for container in own if container.pid]
 
 
-def groups_of(units: Collection[str]) -> list[str]:
-    """Return the control groups of some units' containers. It is quick unless Podman has such a group."""
+def outside_units(units: Collection[str]) -> list[Container]:
+    """Return the running containers of some units, as far as they may have control groups of their own.
+
+    That leaves out a host's Quadlets, and saves asking Podman.
+    """
     engines = [DOCKER]
     if PODMAN_ROOT.is_dir() and any(next(Path(top).glob("*libpod*"), None) for top in PODMAN_SCOPES):
         engines.append(PODMAN)
-    return list(
-        filter(None, (container.group for container in containers(engines) if container.unit in units))
-    )
+    return [container for container in containers(engines) if container.unit in units and container.pid]
 
 
 def unit_in(groups: str) -> str:
@@ -341,15 +343,20 @@ def _of_podman(remembers: bool) -> list[Container]:
     if not ids:
         return []
     paths = (PODMAN_ROOT / name for name in PODMAN_DATABASES)
-    version = [*ids, *(path.stat().st_ctime_ns for path in paths if path.exists())]
+    changes_ns = [path.stat().st_ctime_ns for path in paths if path.exists()]
+    version = [*ids, *changes_ns]
     last_version, last = None, []
     with contextlib.suppress(OSError, ValueError, TypeError):
         last_version, last = _read(INSPECTED, _stored_answer)
     if version == last_version:
         return last
+    # A question waits for as long as Podman starts or stops a container.
+    is_busy = bool(last) and any(time.time_ns() - changed_ns < INSPECT_S * 1e9 for changed_ns in changes_ns)
     try:
         command = [PODMAN, "container", "inspect", *ids]
-        output = subprocess.run(command, capture_output=True, check=False, timeout=INSPECT_S).stdout
+        output = subprocess.run(
+            command, capture_output=True, check=False, timeout=BUSY_S if is_busy else INSPECT_S
+        ).stdout
         fresh = [
             parse_container(PODMAN, record) for record in json.loads(output) if not record.get("IsInfra")
         ]

@@ -237,9 +237,9 @@ class UnitGroups:
 
     def refresh(self) -> None:
         """Look for new groups. Those of a unit that is down are expected in their usual place."""
-        of_containers = engine_containers.groups_of(self._units)
+        of_containers = [container.group for container in engine_containers.outside_units(self._units)]
         for top in self._tops:
-            for group in of_containers:
+            for group in filter(None, of_containers):
                 self._add(f"{top}{group}")
             outer = _slices_in(top)
             slices = [*outer, *(inner for each in outer for inner in _slices_in(each))]

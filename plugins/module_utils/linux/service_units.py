@@ -202,14 +202,6 @@ def start_command(unit: str) -> list[str]:
     return [container.engine, "start", container.id] if container else ["systemctl", "start", unit]
 
 
-def end_containers(units: Sequence[str]) -> None:
-    """Stop the containers of some units at once, so that their restart policies leave them down."""
-    own = (container for container in engine_containers.containers() if container.unit in units)
-    for container in own:
-        if container.policy != "no":
-            container_units.run_job(container, "stop", options=["-t", "0"])
-
-
 def systemctl(*arguments: str) -> subprocess.CompletedProcess[str]:
     """Run systemctl, or do the same for the containers among the names after `--`.
 

@@ -21,7 +21,7 @@ from ..engine.hosts import Host
 SERVICE = ".service"
 # The base system of a server or a cloud image, and the testbed itself.
 BASE_UNITS = (
-    "foundation-testbed-*", "systemd-*", "dbus", "dbus-broker", "ssh", "sshd", "ssh@*", "sshd@*", "cron",
+    "foundation-testbed-*", "systemd-*", "dbus", "dbus-broker", "ssh", "sshd", "ssh@*", "sshd[@-]*", "cron",
     "anacron", "atd", "rsyslog", "syslog", "*getty", "*getty@*", "user@*", "user-runtime-dir@*", "polkit",
     "packagekit", "unattended-upgrades", "apt-daily*", "networking", "ifup@*", "NetworkManager*", "cloud-*",
     "qemu-guest-agent", "acpid", "irqbalance", "haveged", "uuidd", "auditd", "chrony", "ntp", "ntpsec",

@@ -38,7 +38,7 @@ nodes: # the first interface has the default route
 """
 PROVIDER = "# provider: vm # a container has no kernel modules, swap or devices"
 LIMITS = "memory: 1G"
-LIMITS_WITH_CONTAINERS = "memory: 2G, disk: 16G, pids: 4096"
+LIMITS_WITH_CONTAINERS = "memory: 1G, disk: 16G, pids: 4096"
 DOWNLOADS = (
     "# Tasks download from these hosts, which are blocked until you remove the # before them,",
     "# or say yes when `testbed up` asks.",
