@@ -61,10 +61,12 @@ def look(units: Sequence[str], seconds: float, counts: bool, meanwhile: Callable
     woken_after = wakeups(owners.pids) if counts else {}
     # A thread that ends takes its wakeups with it.
     woken = {pid: max(count - woken_before.get(pid, 0), 0) for pid, count in woken_after.items()}
-    first_pids = {container.unit: container.pid for container in containers}
-    main_programs = {
-        unit: owners.of_pid(first_pids.get(state.name, state.main_pid)) for unit, state in states.items()
-    }
+    main_programs = {unit: owners.of_pid(state.main_pid) for unit, state in states.items()}
+    groups = {pid: _groups_of(pid) for pid in owners.pids} if containers else {}
+    for container in containers:
+        inside = {pid for pid, text in groups.items() if container.id in text and "conmon" not in text}
+        if main := owners.among(inside).only_owner():
+            main_programs[main.unit] = main
     lists = host.lists(main_programs, woken)
     if containers:
         seen = [(sharing, watch.lists(main_programs, woken)) for sharing, watch in inner]
@@ -125,7 +127,7 @@ class _Watch:
         listeners = [one for one in self._listeners if one.key in still_there]
         sent = _sent(self._counted.sent, [*self._before, *self._after], owners)
         if self.within and (only_owner := owners.only_owner()):
-            sent = (call if call["unit"] else {**call, **only_owner._asdict()} for call in sent)
+            sent = ({**call, **only_owner._asdict()} for call in sent)
         return {
             "listeners": [
                 _listener(one, self._owners, main_programs, one in self._named) for one in listeners
@@ -158,6 +160,14 @@ def _watch_containers(
                 continue
             within = ["nsenter", f"--net={PROC}/{os.getpid()}/fd/{held.fileno()}"]
             yield sharing, _Watch(owners, namespace, within)
+
+
+def _groups_of(pid: int) -> str:
+    """Return the text that names the control groups of a process; empty if the process has ended."""
+    try:
+        return (PROC / str(pid) / "cgroup").read_text(encoding="utf-8", errors="replace")
+    except OSError:
+        return ""
 
 
 def _namespace_of(pid: int) -> int:

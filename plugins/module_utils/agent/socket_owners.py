@@ -14,6 +14,9 @@ from ..linux import processes
 from ..linux.processes import PROC, Process
 from ..linux.sockets import Socket
 
+INITS = ("docker-init", "podman-init", "tini", "dumb-init", "catatonit")
+"""Programs that only start a container's server, and end with it."""
+
 
 class Owner(NamedTuple):
     """A program in a unit."""
@@ -70,10 +73,11 @@ class Owners:
         return part
 
     def only_owner(self) -> Optional[Owner]:
-        """Return the owner of the oldest process, if all are in one unit."""
+        """Return the main program of a container, if all processes are in one unit."""
         if len({process.unit for process in self._by_pid.values()}) != 1:
             return None
-        return self.of_pid(min(self._by_pid.values(), key=lambda process: process.start).pid)
+        main = min(self._by_pid.values(), key=lambda process: (process.name in INITS, process.start))
+        return self.of_pid(main.pid)
 
     def pids_of(self, unit: str) -> list[int]:
         """Return the processes of a unit."""
