@@ -240,7 +240,7 @@ def _listeners(inodes: set[int], process: str) -> dict[tuple[str, int], int]:
     backlogs: dict[tuple[str, int], int] = {}
     for name in ("tcp", "tcp6"):
         with contextlib.suppress(OSError):
-            backlogs.update(
-                parse_listeners(Path(f"/proc/{process}/net/{name}").read_text(encoding="ascii"), inodes)
-            )
+            table = Path(f"/proc/{process}/net/{name}").read_text(encoding="ascii")
+            for address, backlog in parse_listeners(table, inodes).items():
+                backlogs[address] = backlogs.get(address, 0) + backlog  # a port may have a socket in both
     return backlogs

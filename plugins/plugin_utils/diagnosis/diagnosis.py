@@ -17,6 +17,7 @@ from ..records.plan_values import Name
 
 UNIT_NAME = r"[A-Za-z0-9:_.@\\-]{1,255}"
 CONTAINER_NAME = r"[A-Za-z0-9][A-Za-z0-9_.-]{0,200}"
+MAX_CONTAINERS = 100
 MAX_LINES = 10
 Lines = Annotated[list[str], Field(max_length=MAX_LINES)]
 Setting = Annotated[
@@ -49,8 +50,8 @@ class Topic(StrEnum):
     LOST_WRITES = "acknowledged-writes-are-lost"
 
 
-class NewPolicy(BaseModel):
-    """The container that gets a restart policy, and how the user has defined it."""
+class Definition(BaseModel):
+    """A container, and how the user has defined it."""
 
     container: Annotated[str, Field(pattern=f"^{CONTAINER_NAME}$")]
     compose_service: Annotated[str, Field(pattern=f"^({CONTAINER_NAME})?$")] = ""
@@ -59,7 +60,7 @@ class NewPolicy(BaseModel):
 
 
 class Remedy(BaseModel):
-    """A change to one `unit` on some `hosts`: a `policy`, a drop-in, or else enabling the unit."""
+    """A change to one `unit` on some `hosts`: a restart policy, a drop-in, or else enabling the unit."""
 
     name: Annotated[str, Field(pattern=r"^[a-z][a-z0-9-]{0,60}$")]
     unit: Annotated[str, Field(pattern=f"^{UNIT_NAME}$")]
@@ -68,11 +69,12 @@ class Remedy(BaseModel):
     service_settings: list[Setting] = []
     overrides: list[ShippedSetting] = []
     """The settings of the unit's package that the drop-in replaces."""
-    policy: NewPolicy | None = None
+    containers: Annotated[list[Definition], Field(max_length=MAX_CONTAINERS)] = []
+    """Those that get the restart policy `always`."""
 
     @model_validator(mode="after")
     def _has_policy_only_for_a_container(self) -> Remedy:
-        if self.policy and not engine_of(self.unit):
+        if self.containers and not engine_of(self.unit):
             raise ValueError("only a container has a restart policy")
         return self
 

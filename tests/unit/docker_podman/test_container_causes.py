@@ -73,6 +73,8 @@ def explain(fault, ended=None, has_started=True, **container):
         (CRASH, {"ended": KILLED, "policy": "unless-stopped"}, None),
         (ENGINE_CRASH, {}, "api.docker not restarted"),
         (ENGINE_CRASH, {"policy": "always"}, None),
+        (ENGINE_CRASH, {"policy": "unless-stopped"}, "api.docker not restarted"),
+        ({**ENGINE_CRASH, "action": "restart"}, {"policy": "unless-stopped"}, None),
         (REBOOT, {"has_started": False}, "api.docker not restarted"),
         (REBOOT, {"has_started": False, "policy": "on-failure"}, "api.docker not restarted"),
         (
@@ -95,15 +97,15 @@ def test_a_cause_is_named_only_if_the_facts_show_it(fault, facts, cause):
 def test_an_engine_that_is_not_enabled_leads_to_its_task_and_is_enabled():
     diagnosis = explain(REBOOT, has_started=False, policy="always", starter=DISABLED)
     assert (diagnosis.topic, diagnosis.where) == (Topic.NOT_ENABLED, ["docker.yml:1 disabled docker"])
-    assert (diagnosis.remedy.unit, diagnosis.remedy.policy) == ("docker.service", None)
+    assert (diagnosis.remedy.unit, diagnosis.remedy.containers) == ("docker.service", [])
 
 
 @pytest.mark.parametrize(
     ("facts", "places", "lines"),
     [
-        (IN_COMPOSE, ["shop.yml:1", "shop.yml:2"], {"services": {"api": {"restart": "unless-stopped"}}}),
-        ({"name": "by-module"}, ["shop.yml:4"], {"name": "by-module", "restart_policy": "unless-stopped"}),
-        ({"name": "by-hand"}, ["shop.yml:3"], {"cmd": "docker run --restart unless-stopped --name by-hand"}),
+        (IN_COMPOSE, ["shop.yml:1", "shop.yml:2"], {"services": {"api": {"restart": "always"}}}),
+        ({"name": "by-module"}, ["shop.yml:4"], {"name": "by-module", "restart_policy": "always"}),
+        ({"name": "by-hand"}, ["shop.yml:3"], {"cmd": "docker run --restart always --name by-hand"}),
     ],
 )
 def test_a_policy_is_offered_in_the_form_of_the_definition(facts, places, lines):
@@ -116,9 +118,9 @@ def test_a_policy_is_offered_in_the_form_of_the_definition(facts, places, lines)
 def test_no_host_and_no_shard_puts_a_template_into_a_fix():
     assert explain(CRASH, KILLED, name="{{ lookup('pipe', 'id') }}").remedy is None
     with pytest.raises(ValidationError):
-        Remedy(name="restart", unit=API, hosts=[], policy={"container": "{{ a }}"})
+        Remedy(name="restart", unit=API, hosts=[], containers=[{"container": "{{ a }}"}])
     with pytest.raises(ValidationError):
-        Remedy(name="restart", unit="nginx.service", hosts=[], policy={"container": "api"})
+        Remedy(name="restart", unit="nginx.service", hosts=[], containers=[{"container": "api"}])
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import re
+from pydantic import ValidationError
 
 from ....module_utils.linux.container_units import AT_BOOT, result_of
 from ....module_utils.linux.engine_containers import DOCKER, STARTERS, engine_of
@@ -12,7 +12,7 @@ from ....module_utils.services import short_name
 from ....module_utils.words import counted, listed
 from ...records.host_facts import ContainerFacts, UnitFacts
 from .. import places
-from ..diagnosis import CONTAINER_NAME, Diagnosis, NewPolicy, Remedy, Topic
+from ..diagnosis import MAX_CONTAINERS, Definition, Diagnosis, Remedy, Topic
 from ..down_unit import REFUSAL, DownUnit, end_words
 
 
@@ -24,8 +24,8 @@ def diagnose(down: DownUnit) -> Diagnosis | None:
     if container is None or not engine_of(down.unit):
         return None
     if container.policy in AT_BOOT[engine_of(down.unit)]:
-        return _of_engine(down, container.starter)
-    return _of_giving_up(down, container) or _of_policy(down, container)
+        return _of_engine(down, container.starter) or _of_docker_s_end(down, container)
+    return _of_giving_up(down, container) or _of_docker_s_end(down, container) or _of_policy(down, container)
 
 
 def _of_engine(down: DownUnit, starter: UnitFacts) -> Diagnosis | None:
@@ -79,15 +79,45 @@ def _callees(down: DownUnit) -> str:
     return listed(list(names)) if len(names) == 1 else ""
 
 
+def _of_docker_s_end(down: DownUnit, container: ContainerFacts) -> Diagnosis | None:
+    """Explain a container that has ended with Docker. The remedy is for all of its host that would."""
+    scene = down.scene
+    faults = [fault for fault in scene.plan.faults if STARTERS[DOCKER] in scene.hit_units(fault, down.node)]
+    has_crashed = any(fault.kind.crashes({**fault.params, "hold": False}) for fault in faults)
+    covering = ("always",) if has_crashed else AT_BOOT[DOCKER]
+    if not faults or engine_of(down.unit) != DOCKER or container.policy in covering:
+        return None
+    event = "a crash of Docker" if has_crashed else "a restart of Docker"
+    why = [f"Nothing started {down.name_and_host} after {event}: it has {_policy_words(container)}."]
+    if container.policy == "unless-stopped":
+        why.append(
+            "The new daemon stops each container that has survived, and then counts it as stopped by hand."
+        )
+    own = {unit: scene.unit_facts(node, unit).container for node, unit in scene.units_on(down.node)}
+    alike = [
+        other
+        for unit, other in own.items()
+        if other
+        and engine_of(unit) == DOCKER
+        and other.policy not in covering
+        and _hosts(down, unit) == _hosts(down, down.unit)
+    ]
+    return Diagnosis(
+        title=f"Containers stay down after {event}",
+        cause=f"{down.name} not restarted" if len(alike) == 1 else f"{down.name} and others end with docker",
+        why=why,
+        where=places.of_start(scene, down.node, down.unit),
+        topic=Topic.NOT_RESTARTED,
+        remedy=_remedy(down, *alike[:MAX_CONTAINERS]),
+    )
+
+
 def _of_policy(down: DownUnit, container: ContainerFacts) -> Diagnosis | None:
     ended = down.last_exit
-    hit = [unit for fault in down.scene.plan.faults for unit in down.scene.hit_units(fault, down.node)]
     topic = Topic.NOT_RESTARTED
     if down.booted_s is not None and down.facts.started_us == "0":
         event = "a boot"
         topic = Topic.NOT_ENABLED
-    elif STARTERS[engine_of(down.unit)] in hit and container.policy != "unless-stopped":
-        event = "a restart of its engine"
     elif (
         ended
         and not ended.asked
@@ -117,14 +147,22 @@ def _policy_words(container: ContainerFacts) -> str:
     return f"the restart policy {container.policy}{retries}"
 
 
-def _remedy(down: DownUnit, container: ContainerFacts) -> Remedy | None:
-    group = down.scene.group(down.node, down.unit)
-    names = filter(None, (container.name, container.compose_service))
-    if group is None or not container.name or not all(re.fullmatch(CONTAINER_NAME, name) for name in names):
+def _hosts(down: DownUnit, unit: str) -> list[str]:
+    group = down.scene.group(down.node, unit)
+    return list(group.nodes) if group else []
+
+
+def _remedy(down: DownUnit, *containers: ContainerFacts) -> Remedy | None:
+    try:
+        definitions = [
+            Definition(
+                container=container.name,
+                compose_service=container.compose_service,
+                is_of_command=places.is_run_by_command(down.scene, down.node, container.name),
+            )
+            for container in containers
+        ]
+    except ValidationError:  # the host has made up a name
         return None
-    policy = NewPolicy(
-        container=container.name,
-        compose_service=container.compose_service,
-        is_of_command=places.is_run_by_command(down.scene, down.node, container.name),
-    )
-    return Remedy(name="restart", unit=down.unit, hosts=list(group.nodes), policy=policy)
+    name = "restart" if len(containers) == 1 else "and-others-restart"
+    return Remedy(name=name, unit=down.unit, hosts=_hosts(down, down.unit), containers=definitions)

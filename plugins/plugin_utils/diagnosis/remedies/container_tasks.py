@@ -8,53 +8,65 @@ from typing import Any
 
 import yaml
 
-from ....module_utils.linux.engine_containers import DOCKER, PODMAN, STARTERS, engine_of
+from ....module_utils.linux.engine_containers import PODMAN, STARTERS, engine_of
 from ....module_utils.services import short_name
-from ..diagnosis import NewPolicy
+from ....module_utils.words import listed
+from ..diagnosis import Definition, Remedy
 
-POLICIES = {DOCKER: "unless-stopped", PODMAN: "always"}
-"""Podman starts no container with `unless-stopped` at boot."""
-
-
-def policy_words(unit: str, policy: NewPolicy) -> str:
-    """Return the change in the form in which the user has defined the container."""
-    name = POLICIES[engine_of(unit)]
-    if policy.compose_service:
-        words = f"`restart: {name}` for the service {policy.compose_service}"
-    elif policy.is_of_command:
-        words = f"`--restart {name}` for the container {policy.container}"
-    else:
-        words = f"`restart_policy: {name}` for the container {policy.container}"
-    return f"{words}, and {short_name(STARTERS[PODMAN])} enabled" if engine_of(unit) == PODMAN else words
+POLICY = "always"
+"""`unless-stopped` covers no crash of Docker, and no boot with Podman."""
 
 
-def trial_tasks(unit: str, policy: NewPolicy) -> list[dict[str, Any]]:
-    """Return the tasks that change the running container. The next deployment would undo that."""
-    engine = engine_of(unit)
-    command = [engine, "update", f"--restart={POLICIES[engine]}", policy.container]
-    tasks: list[dict[str, Any]] = [
-        {"name": "Change the restart policy", "become": True, "ansible.builtin.command": {"argv": command}}
-    ]
+def policy_words(remedy: Remedy) -> str:
+    """Return the change in the form in which the user has defined the containers."""
+    names_by_form: dict[str, list[str]] = {}
+    for definition in remedy.containers:
+        names_by_form.setdefault(_form(definition), []).append(
+            definition.compose_service or definition.container
+        )
+    changes = [f"`{form}` for {listed(names)}" for form, names in names_by_form.items()]
+    if engine_of(remedy.unit) == PODMAN:
+        changes.append(f"{short_name(STARTERS[PODMAN])} enabled")
+    return ", ".join(changes)
+
+
+def _form(definition: Definition) -> str:
+    if definition.compose_service:
+        return f"restart: {POLICY}"
+    return f"--restart {POLICY}" if definition.is_of_command else f"restart_policy: {POLICY}"
+
+
+def trial_tasks(remedy: Remedy) -> list[dict[str, Any]]:
+    """Return the tasks that change the running containers. The next deployment may undo that."""
+    engine = engine_of(remedy.unit)
+    tasks: list[dict[str, Any]] = []
+    for definition in remedy.containers:
+        command = {"argv": [engine, "update", f"--restart={POLICY}", definition.container]}
+        tasks.append({"name": "Change a restart policy", "become": True, "ansible.builtin.command": command})
     if engine == PODMAN:
         enabled = {"name": STARTERS[PODMAN], "enabled": True}
         tasks.append({"name": "Start containers at boot", "become": True, "ansible.builtin.systemd": enabled})
     return tasks
 
 
-def definition_text(unit: str, policy: NewPolicy) -> str:
-    """Return the file with the lines to add to the container's definition."""
-    engine = engine_of(unit)
-    name = POLICIES[engine]
-    lines: dict[str, Any]
-    if policy.compose_service:
-        comment = "# Add the last line to this service, in the Compose file or in its template.\n"
-        lines = {"services": {policy.compose_service: {"restart": name}}}
-    elif policy.is_of_command:
-        comment = "# Add the option --restart to the command that runs this container.\n"
-        lines = {"cmd": f"{engine} run --restart {name} --name {policy.container}"}
-    else:
-        comment = f"# Add the last line to the arguments of the {engine}_container task for this container.\n"
-        lines = {"name": policy.container, "restart_policy": name}
+def definition_text(remedy: Remedy) -> str:
+    """Return the file with the lines to add, in one YAML document for each container."""
+    engine = engine_of(remedy.unit)
+    text = "".join(_document(engine, definition) for definition in remedy.containers)
     if engine == PODMAN:
-        comment += f"# Also enable {STARTERS[PODMAN]}, which starts such containers at boot.\n"
-    return f"---\n{comment}{yaml.safe_dump(lines, sort_keys=False, width=1000)}"
+        text += f"# Also enable {STARTERS[PODMAN]}, which starts such containers at boot.\n"
+    return text
+
+
+def _document(engine: str, definition: Definition) -> str:
+    lines: dict[str, Any]
+    if definition.compose_service:
+        comment = "Set the last line for this service, in the Compose file or in its template."
+        lines = {"services": {definition.compose_service: {"restart": POLICY}}}
+    elif definition.is_of_command:
+        comment = "Set the option --restart in the command that runs this container."
+        lines = {"cmd": f"{engine} run --restart {POLICY} --name {definition.container}"}
+    else:
+        comment = f"Set the last line in the arguments of the {engine}_container task for this container."
+        lines = {"name": definition.container, "restart_policy": POLICY}
+    return f"---\n# {comment}\n{yaml.safe_dump(lines, sort_keys=False, width=1000)}"

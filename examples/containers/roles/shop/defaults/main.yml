@@ -1,3 +1,3 @@
 ---
-shop_api_restart: unless-stopped
-shop_worker_restart: unless-stopped
+shop_api_restart: always
+shop_worker_restart: always
