@@ -38,9 +38,9 @@ def run(site, *faults, each_s=8, status=0):
         {"id": f"fault{place}", "at": f"{2 + place * each_s}s", "for": "4s", **fault}
         for place, fault in enumerate(faults)
     ]
-    scenario = {"name": "faults", "system": NAME, "duration": f"{len(faults) * each_s + 2}s"}
-    (site / "faults.yml").write_text(yaml.safe_dump({**scenario, "conditions": conditions}))
-    call(site, "run", "faults.yml", status=status)
+    scenario = {"name": "faults", "system": NAME, "duration": f"{len(faults) * each_s + 8}s"}
+    (site / "scenarios/faults.yml").write_text(yaml.safe_dump({**scenario, "conditions": conditions}))
+    call(site, "run", "scenarios/faults.yml", status=status)
     records = {(entry["fault"], entry["node"]): entry for entry in ledger(site, "record")}
     return [records.get((condition["id"], condition["nodes"][0])) for condition in conditions]
 
@@ -66,7 +66,7 @@ def test_each_container_is_a_unit_unless_a_service_runs_it(site):
 
 
 def test_the_map_follows_a_request_through_ports_and_networks(site):
-    flows = json.loads(call(site, "status", "--map", "--json"))["map"]["flows"]
+    flows = json.loads(call(site, "status", "--map", "--json"))["flows"]
     path = {(flow["caller"]["unit"], flow["callee"]["unit"]) for flow in flows if flow["grows"]}
     api, queue, orders = (f"{name}.docker.service" for name in ("shop-api", "shop-queue", "orders"))
     assert {("haproxy.service", api), (api, queue), (api, orders)} <= path
@@ -77,8 +77,8 @@ def test_a_signal_reaches_the_server_in_every_kind_of_container(site):
         site,
         process("pause", "wrapped", "app2"),
         process("kill", "wrapped", "app1"),
-        process("kill", "bare.podman", "pod1"),
         process("pause", "orders.docker", "db1"),
+        process("kill", "bare.podman", "pod1", **{"for": "12s"}),  # Podman is slow to start it again
     )
     assert all("redis-server" in [one["name"] for one in record["processes"]] for record in records)
     (of_podman,) = (entry["exits"] for entry in ledger(site, "exits") if entry["node"] == "pod1")
@@ -120,7 +120,7 @@ def test_a_cut_behind_the_router_and_a_call_reach_a_container(site):
 
 
 def test_a_fault_on_names_is_refused_as_it_would_miss_the_containers(site):
-    assert run(site, {"type": "name_service", "action": "nothing", "nodes": ["app1"]}, status=(2, 11)) == [
+    assert run(site, {"type": "name_service", "action": "nothing", "nodes": ["app1"]}, status=12) == [
         None
     ]
 
