@@ -289,6 +289,9 @@ def _reached(cluster: Cluster, state_dir: str) -> dict[str, Any]:
     if cluster.provider == "baremetal":
         return {}
     ssh_dir = Path(state_dir) / "labs" / cluster.testbed_id / "ssh"
+    # Without the lab's bridge, a login would take the default route, and could reach another host.
+    has_own_bridge = not (cluster.vm and (cluster.vm.bridge or cluster.vm.hypervisor))
+    only_by_bridge = f" -o BindAddress={cluster.subnet[1]}" if has_own_bridge else ""
     return {
         "ansible_user": "root",
         "ansible_python_interpreter": "/usr/bin/python3",
@@ -297,7 +300,7 @@ def _reached(cluster: Cluster, state_dir: str) -> dict[str, Any]:
         # The default key exchange resists quantum computers, but takes three times as long to connect.
         "ansible_ssh_common_args": f"-o UserKnownHostsFile={ssh_dir / 'known_hosts'} "
         "-o StrictHostKeyChecking=yes -o ServerAliveInterval=5 -o ServerAliveCountMax=3 "
-        "-o KexAlgorithms=curve25519-sha256",
+        f"-o KexAlgorithms=curve25519-sha256{only_by_bridge}",
     }
 
 

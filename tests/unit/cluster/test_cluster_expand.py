@@ -112,6 +112,13 @@ def test_host_keys_are_checked():
         assert "StrictHostKeyChecking=yes" in arguments and "ServerAliveInterval=5" in arguments
 
 
+@pytest.mark.parametrize("provider", ["container", "vm"])
+def test_a_login_can_only_start_from_the_lab_s_bridge(provider):
+    described = {"testbed_id": "t", "provider": provider, "node_count": 2, "subnet": "10.9.0.0/24"}
+    for host in expand(Cluster.model_validate(described), {}):
+        assert "-o BindAddress=10.9.0.1" in host["vars"]["ansible_ssh_common_args"]
+
+
 def test_overrides_reach_their_node_alone():
     cluster = Cluster.model_validate({
         "testbed_id": "t", "node_count": 2, "subnet": "10.9.0.0/24", "applications": ["etcd"],
