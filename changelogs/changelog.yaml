@@ -2132,3 +2132,95 @@ releases:
       - true-causes.yml
       - urls.yml
     release_date: '2027-01-03'
+  0.31.0:
+    changes:
+      bugfixes:
+        - A name under ``twin.downloads`` stays closed if it is a CNAME of a host
+          of the inventory.
+        - A reset waits up to 20 s for a process of the controller that walks through
+          a host's files. It failed with "target is busy".
+        - A site that still has not recovered after a second wait is a finding, even
+          on a starved machine. That wait counts the time since the first one.
+        - A twin's host ran out of inodes at 32,768 files, so a large ``pip install``
+          failed with "No space left on device" on a disk that was two thirds empty.
+          Run ``testbed down``, then ``testbed up``, to give an older twin more inodes.
+        - A unit that only the twin's seal keeps from starting no longer fails the
+          cells that reboot its host. They are not checked.
+        - After a stopped grid, ``testbed run`` does the reset that is due. Only ``testbed
+          up`` and ``testbed grid`` did.
+        - Hosts from one image with apt no longer share a machine id, and their ``systemd-resolved``
+          is not masked. Existing hosts get that after ``testbed down`` and ``testbed
+          up``.
+        - The first ``testbed up`` proposes a load for a server that refuses TLS without
+          a server name, such as Caddy.
+        - The manual's image of Rocky Linux applies kernel settings at boot, can install
+          ``curl``, has EPEL, and also builds from AlmaLinux. An image without ``systemd-sysctl``
+          gets a warning, as its hosts lose those settings.
+        - While a lab is down, commands such as ``testbed status`` no longer try to
+          reach its addresses by this machine's default route.
+        - '``testbed new`` and ``testbed up`` no longer advise opening a host of the
+          inventory, or an ACME, chat, DNS or cloud API. They name a variable or a
+          stand-in instead.'
+        - '``testbed new`` no longer joins public addresses into wide networks, which
+          closed listed downloads or made it refuse its own proposal.'
+        - '``testbed new`` no longer takes a cloud''s managed databases and balancers
+          for hosts, or advises ``--hosts-per-group 2`` after it was given.'
+        - '``testbed new`` no longer takes a distribution or addresses from unused
+          or downloaded roles, sends a repository''s own roles to Galaxy, or warns
+          of tasks for other systems that have a condition.'
+      minor_changes:
+        - A cell whose crash the site has repaired ends 15 s later, and no longer
+          waits for the planned end of its fault.
+        - A grid adds a copy of a twin only while its labs hardly wait for each other,
+          and switches idle copies off.
+        - A twin can have 64 networks instead of 8.
+        - A twin's hosts and its Ansible trust the authorities under ``twin.trusted_authorities``,
+          such as that of a company's proxy.
+        - An HTTPS load verifies the server's certificate with ``verify_certificate``.
+          The first ``testbed up`` sets that if the site has ordered a certificate.
+        - An outage of less than 1 s at the end of a fault is repeated with a fault
+          of three times the length, not of 2 min.
+        - At a terminal, ``testbed up`` asks before it refuses a download of a twin,
+          and writes a yes into ``twin.downloads``. A module that fails while a host
+          is being opened runs again.
+        - Of several cells that fail for one named cause, other than by an outage,
+          only the first is repeated.
+        - 'The hosts of a twin take ``image.from`` with ``provider: vm`` too. They
+          boot Debian''s kernel.'
+        - The hosts under ``twin.stand_ins.notifications`` answer every request with
+          success. ``testbed up`` and every verdict list what a twin has stood in
+          for.
+        - With ``twin.stand_ins.certificates``, a twin answers for Let's Encrypt and
+          the other usual ACME directories, with an authority of its own. The ordered
+          names lead to the site.
+        - With ``twin.stand_ins.secrets``, a lookup in a store of secrets, such as
+          1Password, Bitwarden, Vault, sops or AWS, gets a made-up value that is stable
+          for its key. Without the key, a playbook that fails at such a lookup names
+          it.
+        - '``testbed new`` proposes only the hosts that the plays, ``--limit`` and
+          ``delegate_to`` reach. Templates still see the rest of the inventory, through
+          the new key ``twin.other_hosts``.'
+        - '``testbed new`` proposes the usual package sources with the hosts that
+          they redirect to, and the registry that an image names.'
+        - '``testbed new`` says which distribution the hosts run, and when Debian
+          is only assumed. It also finds it in the inventory and in the package modules,
+          and reads the playbooks with that distribution''s facts.'
+        - '``testbed new`` warns of ACME, notifications, stores of secrets, disks,
+          network mounts, tunnels and snaps, and writes ``twin.stand_ins`` for the
+          first three.'
+        - '``testbed up`` names each host of the inventory that the twin lacks, if
+          a failed task needs it or a service calls it.'
+      release_summary: 'Real repositories get a twin: with the hosts that their plays
+        reach, downloads in one pass, and stand-ins for certificates, notifications
+        and secrets. A grid does less work.'
+    fragments:
+      - do-less.yml
+      - downloads-in-one-pass.yml
+      - inodes-of-twins.yml
+      - logins-by-bridge.yml
+      - new-advice.yml
+      - played-hosts.yml
+      - secrets-stand-in.yml
+      - stand-ins.yml
+      - summary.yml
+    release_date: '2027-01-04'
