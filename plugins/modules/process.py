@@ -12,6 +12,8 @@ short_description: Kill, terminate, pause, restart or repeatedly crash processes
 description:
   - Acts on the processes of services, or on those whose command line matches a pattern. By default
     it acts on the services of the node's systems.
+  - A container of Docker or Podman is hit with the service that waits for it. Any other is a service
+    of its own, such as C(shop-api.docker).
   - What ran before runs again at the end, except processes found by O(pattern) that belong to no
     service. PID 1, ssh, dbus, and the services of systemd and the testbed are never touched.
   - C(kill) sends SIGKILL and C(terminate) SIGTERM, once, at the start. The service's own supervision
