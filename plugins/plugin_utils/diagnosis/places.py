@@ -15,6 +15,7 @@ from .scene import Scene
 MAX_PLACES = 3
 NO_SETTINGS = (".pem", ".crt", ".key", ".html", ".http", ".htpasswd")
 """The endings of certificates, keys and pages, which lie among a unit's settings."""
+VERB_WORDS = {"defined": "defined the container", "ran": "ran the container", "composed": "ran Compose in"}
 
 
 def of_settings(scene: Scene, node: str, unit: str) -> list[str]:
@@ -145,5 +146,5 @@ def _lines(origins: Iterable[Origin]) -> list[str]:
 
 
 def _line(origin: Origin) -> str:
-    line = f"{origin.place} {origin.verb} {origin.name}"
+    line = f"{origin.place} {VERB_WORDS.get(origin.verb, origin.verb)} {origin.name}"
     return f"{line} from {origin.source}" if origin.source else line

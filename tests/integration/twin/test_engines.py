@@ -120,9 +120,7 @@ def test_a_cut_behind_the_router_and_a_call_reach_a_container(site):
 
 
 def test_a_fault_on_names_is_refused_as_it_would_miss_the_containers(site):
-    assert run(site, {"type": "name_service", "action": "nothing", "nodes": ["app1"]}, status=12) == [
-        None
-    ]
+    assert run(site, {"type": "name_service", "action": "nothing", "nodes": ["app1"]}, status=12) == [None]
 
 
 @pytest.mark.parametrize("host", ENGINES)

@@ -118,7 +118,8 @@ def test_records_reach_the_disk_during_the_plan(tmp_path, program, monkeypatch):
     monkeypatch.setattr(runner, "sync", sync)
     monkeypatch.setattr(runner, "SYNC_EVERY_S", 0.05)
     assert asyncio.run(runner.Agent(tmp_path, program).run()) == 0
-    assert synced == {tmp_path.name, "ledger.jsonl", "samples.jsonl", "marks.jsonl", "main_exits.jsonl"}
+    of_exits = {"marks.jsonl", "main_exits.jsonl", "container_events.jsonl"}
+    assert synced == {tmp_path.name, "ledger.jsonl", "samples.jsonl", *of_exits}
 
 
 def test_an_agent_resumed_says_what_the_boot_cut_short_and_goes_on(tmp_path, program, kind, monkeypatch):

@@ -71,6 +71,8 @@ def explain(fault, ended=None, has_started=True, **container):
         (CRASH, {"ended": {**KILLED, "asked": True}}, None),
         (CRASH, {"ended": KILLED, "policy": "on-failure"}, None),
         (CRASH, {"ended": KILLED, "policy": "unless-stopped"}, None),
+        (CRASH, {"ended": KILLED, "policy": "on-failure", "max_retries": 3}, "api.docker gives up"),
+        (CRASH, {"ended": KILLED, "policy": "on-failure", "max_retries": 3, "restarts": 1}, None),
         (ENGINE_CRASH, {}, "api.docker not restarted"),
         (ENGINE_CRASH, {"policy": "always"}, None),
         (ENGINE_CRASH, {"policy": "unless-stopped"}, "api.docker not restarted"),

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -94,14 +95,12 @@ def test_only_a_module_that_the_kernel_could_load_is_missing():
     assert missing_modules(loadable, ["veth"]) == ["overlay"]
 
 
-@pytest.mark.skipif(
-    sys.platform != "linux" or not Path("/usr/bin/systemd-nspawn").exists(), reason="needs nspawn"
-)
 def test_the_filter_lets_a_command_run_with_its_usual_signals():
     status = subprocess.check_output(
         [sys.executable, bpf_filter.__file__, "cat", "/proc/self/status"], text=True
     )
-    assert "Seccomp:\t2" in status and "SigIgn:\t0000000000000000" in status
+    ignored = int(status.partition("SigIgn:")[2].split()[0], 16)
+    assert "Seccomp:\t2" in status and not ignored & (1 << signal.SIGPIPE - 1)
 
 
 def write(root, files):

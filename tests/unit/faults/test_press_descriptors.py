@@ -99,7 +99,7 @@ def test_a_unit_that_listens_has_to_leave_somebody_unheard(
     monkeypatch.setattr(press, "_percent", lambda: float(target))
     monkeypatch.setattr(_press_descriptors, "_sockets", lambda pid: {1})
     waiting = {("127.0.0.1", 1): not_accepted} if listens else {}
-    monkeypatch.setattr(_press_descriptors, "_listeners", lambda inodes: waiting)
+    monkeypatch.setattr(_press_descriptors, "_listeners", lambda inodes, process: waiting)
     monkeypatch.setattr(
         _press_descriptors.socket, "create_connection", lambda *_, **__: contextlib.nullcontext()
     )

@@ -25,7 +25,10 @@ def diagnose(down: DownUnit) -> Diagnosis | None:
         return None
     if container.policy in AT_BOOT[engine_of(down.unit)]:
         return _of_engine(down, container.starter) or _of_docker_s_end(down, container)
-    return _of_giving_up(down, container) or _of_docker_s_end(down, container) or _of_policy(down, container)
+    for explain in (_of_giving_up, _of_docker_s_end, _of_last_retry, _of_policy):
+        if diagnosis := explain(down, container):
+            return diagnosis
+    return None
 
 
 def _of_engine(down: DownUnit, starter: UnitFacts) -> Diagnosis | None:
@@ -55,13 +58,32 @@ def _of_giving_up(down: DownUnit, container: ContainerFacts) -> Diagnosis | None
     tries = counted(container.restarts + 1, "time")
     why = [f"{down.name_and_host} exited with status {container.status}{when}, {tries}."]
     if any(REFUSAL.search(line.text) for line in down.lines):
-        why.append(f"It could not connect to {_callees(down) or 'what it needs'} yet.")
+        why.append(f"It could not connect to {_callees(down) or 'another service'} yet.")
     why.append(f"It has {_policy_words(container)}, so it is not started again.")
     return Diagnosis(
         title=f"{down.name} gives up{when}",
         cause=f"{down.name} gives up",
         why=why,
         log=down.first_error,
+        where=places.of_start(down.scene, down.node, down.unit),
+        topic=Topic.START_LIMIT,
+        remedy=_remedy(down, container),
+    )
+
+
+def _of_last_retry(down: DownUnit, container: ContainerFacts) -> Diagnosis | None:
+    """Explain a container that has stayed down after a failure that its policy covers only so often.
+
+    The heal has reset its count of restarts.
+    """
+    ended = down.last_exit
+    has_failed = ended is not None and not ended.asked and ended.result != "success"
+    if not (has_failed and container.max_retries) or down.booted_s is not None or container.restarts:
+        return None
+    return Diagnosis(
+        title=f"{down.name} gives up",
+        cause=f"{down.name} gives up",
+        why=[f"{down.name_and_host} has {_policy_words(container)}, and had used up those restarts."],
         where=places.of_start(down.scene, down.node, down.unit),
         topic=Topic.START_LIMIT,
         remedy=_remedy(down, container),
