@@ -50,7 +50,7 @@ FAILED_ONCE = (
 )
 FAILURES = {
     OUTAGE: "too many requests failed or were slow. In a failed cell, that lasted longer than allowed",
-    NOT_RESTARTED: "the unit crashed, and systemd did not start it again",
+    NOT_RESTARTED: "the unit crashed, and nothing started it again",
     SERVER_DOWN: "a unit was still down long after the fault had ended",
     NOT_WHOLE: "a unit runs, but lacks a port or a connection that it had before the fault",
     LOAD_FAILS: "the site was still down long after the fault had ended",
