@@ -81,7 +81,7 @@ def explaining_rows(diagnosis: Diagnosis) -> Iterator[Row]:
 
 def _fix_rows(fix: TriedFix, remedy: Remedy, folder: str) -> Iterator[Row]:
     if fix.has_held:
-        parts = "lines" if remedy.containers else "tasks"
+        parts = "lines" if remedy.definitions else "tasks"
         yield "fix", f"{remedy_words(remedy)}. The {parts} are in {folder}/{FIXES}/{file_name(remedy)}"
         yield (
             "",

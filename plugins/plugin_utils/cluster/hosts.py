@@ -257,6 +257,7 @@ def lab_vars(cluster: Cluster, state_dir: str = STATE_DIR) -> dict[str, Any]:
         **({"testbed_floating_addresses": cluster.twin.floating_addresses} if cluster.twin else {}),
         **({"testbed_has_own_images": True} if any(image.from_ for image in cluster.images.values()) else {}),
         **({"testbed_is_twin": True} if cluster.twin else {}),
+        **({"testbed_runs_containers": True} if cluster.twin and cluster.twin.runs_containers else {}),
         "testbed_systems": list(map(short_name, cluster.system_names())),
     }
 

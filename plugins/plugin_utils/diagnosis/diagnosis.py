@@ -69,12 +69,12 @@ class Remedy(BaseModel):
     service_settings: list[Setting] = []
     overrides: list[ShippedSetting] = []
     """The settings of the unit's package that the drop-in replaces."""
-    containers: Annotated[list[Definition], Field(max_length=MAX_CONTAINERS)] = []
-    """Those that get the restart policy `always`."""
+    definitions: Annotated[list[Definition], Field(max_length=MAX_CONTAINERS)] = []
+    """The containers that get the restart policy `always`."""
 
     @model_validator(mode="after")
     def _has_policy_only_for_a_container(self) -> Remedy:
-        if self.containers and not engine_of(self.unit):
+        if self.definitions and not engine_of(self.unit):
             raise ValueError("only a container has a restart policy")
         return self
 

@@ -99,7 +99,7 @@ def test_a_cause_is_named_only_if_the_facts_show_it(fault, facts, cause):
 def test_an_engine_that_is_not_enabled_leads_to_its_task_and_is_enabled():
     diagnosis = explain(REBOOT, has_started=False, policy="always", starter=DISABLED)
     assert (diagnosis.topic, diagnosis.where) == (Topic.NOT_ENABLED, ["docker.yml:1 disabled docker"])
-    assert (diagnosis.remedy.unit, diagnosis.remedy.containers) == ("docker.service", [])
+    assert (diagnosis.remedy.unit, diagnosis.remedy.definitions) == ("docker.service", [])
 
 
 @pytest.mark.parametrize(
@@ -120,9 +120,9 @@ def test_a_policy_is_offered_in_the_form_of_the_definition(facts, places, lines)
 def test_no_host_and_no_shard_puts_a_template_into_a_fix():
     assert explain(CRASH, KILLED, name="{{ lookup('pipe', 'id') }}").remedy is None
     with pytest.raises(ValidationError):
-        Remedy(name="restart", unit=API, hosts=[], containers=[{"container": "{{ a }}"}])
+        Remedy(name="restart", unit=API, hosts=[], definitions=[{"container": "{{ a }}"}])
     with pytest.raises(ValidationError):
-        Remedy(name="restart", unit="nginx.service", hosts=[], containers=[{"container": "api"}])
+        Remedy(name="restart", unit="nginx.service", hosts=[], definitions=[{"container": "api"}])
 
 
 @pytest.mark.parametrize(

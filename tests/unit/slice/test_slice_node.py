@@ -194,7 +194,7 @@ def test_only_hosts_of_this_testbed_are_touched(tmp_path):
 
 def test_the_rules_of_a_partition_time_out_and_drop_nothing_without_their_jumps():
     text = _cut_rules.ruleset("foundation_testbed_x", ["10.0.0.2", "10.0.0.1"], 22500)
-    assert text.count("policy accept;\n  }") == 2
+    assert text.count("policy accept;\n  }") == 4
     assert "elements = { 10.0.0.1 timeout 22500ms, 10.0.0.2 timeout 22500ms }" in text
     assert "ip saddr @peers counter name dropped_in drop" in text
     assert "ip daddr @peers counter name dropped_out drop" in text

@@ -187,4 +187,4 @@ def _remedy(down: DownUnit, *containers: ContainerFacts) -> Remedy | None:
     except ValidationError:  # the host has made up a name
         return None
     name = "restart" if len(containers) == 1 else "and-others-restart"
-    return Remedy(name=name, unit=down.unit, hosts=_hosts(down, down.unit), containers=definitions)
+    return Remedy(name=name, unit=down.unit, hosts=_hosts(down, down.unit), definitions=definitions)

@@ -20,7 +20,7 @@ POLICY = "always"
 def policy_words(remedy: Remedy) -> str:
     """Return the change in the form in which the user has defined the containers."""
     names_by_form: dict[str, list[str]] = {}
-    for definition in remedy.containers:
+    for definition in remedy.definitions:
         names_by_form.setdefault(_form(definition), []).append(
             definition.compose_service or definition.container
         )
@@ -40,7 +40,7 @@ def trial_tasks(remedy: Remedy) -> list[dict[str, Any]]:
     """Return the tasks that change the running containers. The next deployment may undo that."""
     engine = engine_of(remedy.unit)
     tasks: list[dict[str, Any]] = []
-    for definition in remedy.containers:
+    for definition in remedy.definitions:
         command = {"argv": [engine, "update", f"--restart={POLICY}", definition.container]}
         tasks.append({"name": "Change a restart policy", "become": True, "ansible.builtin.command": command})
     if engine == PODMAN:
@@ -52,7 +52,7 @@ def trial_tasks(remedy: Remedy) -> list[dict[str, Any]]:
 def definition_text(remedy: Remedy) -> str:
     """Return the file with the lines to add, in one YAML document for each container."""
     engine = engine_of(remedy.unit)
-    text = "".join(_document(engine, definition) for definition in remedy.containers)
+    text = "".join(_document(engine, definition) for definition in remedy.definitions)
     if engine == PODMAN:
         text += f"# Also enable {STARTERS[PODMAN]}, which starts such containers at boot.\n"
     return text

@@ -27,7 +27,7 @@ _HAS_NO_LONGER_PAUSE = f"{VARIABLE}.status.RestartUSec is match('(1s|{BELOW_A_SE
 
 def remedy_words(remedy: Remedy) -> str:
     """Return a remedy in a few words."""
-    if remedy.containers:
+    if remedy.definitions:
         return container_tasks.policy_words(remedy)
     if not remedy.settings:
         return f"Enable {short_name(remedy.unit)}"
@@ -55,7 +55,7 @@ def file_name(remedy: Remedy) -> str:
 
 def tasks_of(remedy: Remedy) -> list[Task]:
     """Return the tasks. They need no handler, as these settings take effect without a restart."""
-    if remedy.containers:
+    if remedy.definitions:
         return container_tasks.trial_tasks(remedy)
     return [*_checks(remedy), *_changes(remedy)]
 
@@ -144,7 +144,7 @@ class _Dumper(yaml.SafeDumper):
 
 def tasks_text(remedy: Remedy) -> str:
     """Return the file with a remedy's tasks, or with the lines for a container's definition."""
-    if remedy.containers:
+    if remedy.definitions:
         return container_tasks.definition_text(remedy)
     tasks = (yaml.dump([task], Dumper=_Dumper, sort_keys=False, width=1000) for task in tasks_of(remedy))
     comment = f"# Put these at the end of the role that sets up {short_name(remedy.unit)}.\n"

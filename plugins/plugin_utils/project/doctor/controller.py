@@ -72,7 +72,6 @@ def wanted_lab(variables: Variables) -> WantedLab:
     """Return what the inventory asks of the machine that runs its lab."""
     defaults = yaml.safe_load((ROLES_DIR / "lab_vm/defaults/main.yml").read_bytes())
     provider = variables["testbed_provider"]
-    sites = (variables["hostvars"][name].get("testbed_site", {}) for name in variables["groups"]["nodes"])
     return WantedLab(
         testbed_id=variables["testbed_id"],
         provider=provider,
@@ -83,7 +82,7 @@ def wanted_lab(variables: Variables) -> WantedLab:
         bridge=variables.get("testbed_bridge"),
         vm_image=variables.get("testbed_vm_image"),
         vm_packages=list(variables.get("lab_vm_packages", defaults["lab_vm_packages"])),
-        runs_containers=any(site.get("runs_containers", False) for site in sites),
+        runs_containers=bool(variables.get("testbed_runs_containers")),
     )
 
 
