@@ -96,8 +96,12 @@ def test_a_partition_cuts_the_links_to_the_other_side_in_its_own_directions(
     result = _cut_rules.drops(direction, links)
     assert [len(result.get(hook, [])) for hook in ("input", "output", "forward")] == [input_, output, forward]
     text = _cut_rules.ruleset("t", ["10.0.0.1"], 1000, direction, ["tcp dport { 1 } "], links)
-    assert text.count(" drop\n") == input_ + output + forward
-    assert text.count("tcp dport { 1 } ") == input_ + output + forward
+    rules = input_ + output + forward
+    if links is None:
+        rules += len(result.get("prerouting", [])) + len(result.get("postrouting", []))
+        assert (len(result["prerouting"]), len(result["postrouting"])) == (input_, output)
+    assert text.count(" drop\n") == rules
+    assert text.count("tcp dport { 1 } ") == rules
     assert len(_cut_rules.chains_of_rules(direction, [""], links)) == text.count(" drop\n") + len(result)
 
 

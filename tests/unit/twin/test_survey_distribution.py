@@ -136,8 +136,8 @@ def test_a_host_of_vagrant_that_no_play_reaches_brings_no_warning():
     assert said(hosts={"a.example.com": {}, "local": {"ansible_host": "127.0.0.1"}}, texts=texts) == ""
 
 
-def test_a_role_for_docker_that_is_not_installed_needs_a_virtual_machine():
-    assert "Docker or Podman (role a.docker)" in said(tasks="[include_role: {name: a.docker}]")
+def test_a_role_for_docker_that_is_not_installed_shows_that_the_site_runs_containers():
+    assert proposed(tasks="[include_role: {name: a.docker}]").container_places == ["role a.docker"]
 
 
 def test_an_own_role_off_ansibles_path_is_read_and_not_sent_to_galaxy():
@@ -162,7 +162,7 @@ def test_a_file_of_requirements_installs_the_roles_that_it_lists_and_no_others()
     )
 
 
-@pytest.mark.parametrize(("shared", "is_warned"), [({}, False), ({"mode": "swarm"}, True)])
-def test_a_default_from_set_fact_decides_a_condition_unless_the_inventory_does(shared, is_warned):
+@pytest.mark.parametrize(("shared", "runs_containers"), [({}, False), ({"mode": "swarm"}, True)])
+def test_a_default_from_set_fact_decides_a_condition_unless_the_inventory_does(shared, runs_containers):
     tasks = "[set_fact: {mode: \"{{ mode | default('vm') }}\"}, {command: docker run a, when: mode != 'vm'}]"
-    assert ("Docker" in said(tasks=tasks, shared=shared)) == is_warned
+    assert bool(proposed(tasks=tasks, shared=shared).container_places) == runs_containers
