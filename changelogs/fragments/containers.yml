@@ -11,3 +11,5 @@ bugfixes:
     A fault on a service that calls ``docker run`` also hits the container, and an OOM kill of a Quadlet no longer hits only ``conmon``.
   - >-
     A ``call`` fault sees the calls of containers. A fault that cannot reach a container, such as ``name_service``, is refused.
+  - >-
+    A twin's playbooks can enable ``fstrim.timer`` and the timers of apt, which were masked.

@@ -54,12 +54,15 @@ BASE_PACKAGES = (
 
 RESOLVER_UNIT = "systemd-resolved.service"
 # A node must not access the network on its own, and no system under test needs these units.
-MASKED_UNITS = (
+MASKED_TIMERS = (
     "apt-daily.timer",
     "apt-daily-upgrade.timer",
     "dpkg-db-backup.timer",
     "e2scrub_all.timer",
     "fstrim.timer",
+)
+MASKED_UNITS = (
+    *MASKED_TIMERS,
     RESOLVER_UNIT,
     "getty.target",
     "console-getty.service",

@@ -19,6 +19,7 @@ from typing import cast
 
 from ..linux import kernel_settings, own_limits, own_proc, runtime_guard, stand_ins, sysctl_stand_in
 from ..linux.kernel_settings import MACHINE_KEYS, STAND_INS
+from .image import MASKED_TIMERS
 
 LOGIN_GROUPS = "adm audio cdrom dialout dip floppy plugdev sudo video wheel"
 """Those of the login user in the cloud images of Debian and Rocky Linux. No host has them all."""
@@ -56,7 +57,10 @@ def first_boot_commands(users: Sequence[str]) -> list[str]:
         rule = f"auth sufficient pam_succeed_if.so quiet use_uid user in {':'.join(users)}"
         commands.append(f"[ ! -e /etc/pam.d/su ] || sed -i '1i {rule}' /etc/pam.d/su")
     commands += ["mkdir -p /etc/default", "echo LANG=C.UTF-8 > /etc/default/locale"]
-    for unit, target in USUAL_UNITS.items():  # `systemctl enable` would reload systemd during the boot
+    # A playbook could not enable a masked timer, so they become disabled.
+    commands += [f"rm -f /{UNITS}/{timer} /{UNITS}/timers.target.wants/{timer}" for timer in MASKED_TIMERS]
+    commands.append("systemctl daemon-reload")
+    for unit, target in USUAL_UNITS.items():  # each `systemctl enable` would reload systemd again
         commands += [
             f"if [ -e /lib/systemd/system/{unit} ]; then",
             f"  mkdir -p /{UNITS}/{target}.wants",

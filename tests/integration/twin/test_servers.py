@@ -49,6 +49,7 @@ PLAYBOOK = """
     - user: {name: app}
     - {command: gpg --version, become_user: app}
     - cron: {name: boot, special_time: reboot, job: touch /run/cron-has-run}
+    - systemd: {name: fstrim.timer, enabled: true, state: started}
     - hostname: {name: renamed}
     - copy:
         dest: /etc/sysctl.d/60-site.conf
@@ -82,6 +83,7 @@ PLAYBOOK = """
     - {copy: {dest: "{{ item }}/.ssh/authorized_keys", content: ""}, loop: [/root, /home/deploy]}
     - reboot:
     - wait_for: {path: /run/cron-has-run, timeout: 60}
+    - {command: systemctl is-active apt-daily.timer, register: timer, failed_when: timer.stdout != "inactive"}
     - shell: echo 4097 > {{ tuned_file }}
 """
 SCENARIO = {
