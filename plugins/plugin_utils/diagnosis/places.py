@@ -72,9 +72,17 @@ def of_configuration(scene: Scene, node: str, unit: str) -> list[str]:
     """Return the tasks that wrote files in /etc under a unit's name, or else those of its settings."""
     if scene.unit_facts(node, unit).container:
         return of_start(scene, node, unit)
+    units = scene.plan.logs.units_on(node)
     own = [one for one in _on(scene, node, "wrote") if _configures(one, unit)]
+    own = [one for one in own if not any(_is_rather_of(other, one, unit) for other in units)]
     own.sort(key=lambda one: _unlikeliness(one, unit))
     return _lines(own) or of_settings(scene, node, unit)
+
+
+def _is_rather_of(other: str, origin: Origin, unit: str) -> bool:
+    """Return whether a file's path has another unit's whole name, which is more than it has of the `unit`."""
+    in_path = set(_words(origin.name))
+    return in_path >= set(_words(short_name(other))) > in_path.intersection(_words(short_name(unit)))
 
 
 def _unlikeliness(origin: Origin, unit: str) -> tuple[bool, int, bool]:

@@ -555,6 +555,15 @@ def test_where_names_the_likeliest_of_at_most_three_tasks_first():
     assert "haproxy" in places.of_word(failed, "lb1", [FLOATING], ["haproxy.service"])[0]
 
 
+def test_where_leaves_out_a_file_that_is_named_after_another_unit_of_the_host():
+    files = ["/etc/docker/registry/config.yml", "/etc/docker/daemon.json"]
+    origins = [Origin(host="lb1", verb="wrote", name=name, place="a:1") for name in files]
+    failed = scene(CRASH, "outage", origins=origins)
+    failed.plan.logs.units_by_node["lb1"] += ["docker.service", "docker-registry.service"]
+    assert places.of_configuration(failed, "lb1", "docker.service") == [f"a:1 wrote {files[1]}"]
+    assert places.of_configuration(failed, "lb1", "docker-registry.service")[0].endswith(files[0])
+
+
 def test_a_violated_check_has_no_diagnosis():
     assert diagnosis_of(CRASH, "check: all is paid") is None
 
