@@ -13,3 +13,5 @@ bugfixes:
     A ``call`` fault sees the calls of containers. A fault that cannot reach a container, such as ``name_service``, is refused.
   - >-
     A twin's playbooks can enable ``fstrim.timer`` and the timers of apt, which were masked.
+  - >-
+    A finding's ``where`` leaves out a task that only writes a file named after another unit.
