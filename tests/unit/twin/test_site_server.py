@@ -25,7 +25,7 @@ for _ in range(150):
 
 def test_many_threads_get_the_same_stand_ins_from_a_zip_file(tmp_path):
     with zipfile.ZipFile(tmp_path / "module.zip", "w") as archive:
-        for package in ("", "lab/", "linux/"):
+        for package in ("", "lab/", "linux/", "oci/"):
             archive.writestr(f"utils/{package}__init__.py", "")
             for path in (MODULE_UTILS / package).glob("[a-z]*.py"):
                 archive.write(path, f"utils/{package}{path.name}")
