@@ -183,7 +183,8 @@ class ProcessFault(Fault):
         self.is_managed = "units" in self.program and managed_units().issuperset(self.program["units"])
         for_s = round((context.end_wall_ns - context.start_wall_ns) / 1e9, 3)
         shortest_ban_s = SHORTEST_BAN_IN_EPISODE_S if context.in_episode else SHORTEST_BAN_S
-        are_containers = all(map(engine_containers.engine_of, self.program.get("units", ())))
+        units = self.program.get("units", ())
+        are_containers = bool(units) and all(map(engine_containers.engine_of, units))
         self.bans = for_s >= shortest_ban_s and not (self.is_managed or are_containers)
         self.name = marker_name(context.run, context.fault_id)
         self.marker = ACTIVE.path(self.name)
@@ -285,9 +286,8 @@ class ProcessFault(Fault):
                 return [f"program: {not_allowed(program['program'], names)}"]
         if program["action"] == "terminate" and inside.ignores_sigterm(program["units"]):
             return ["the container's first process has no handler for SIGTERM; give it `init: true`"]
-        if reasons := _containers.without_client(program["units"]) or _containers.out_of_sight(
-            program["units"]
-        ):
+        reasons = _containers.without_client(program["units"]) or _containers.out_of_sight(program["units"])
+        if reasons:
             return reasons
         if set(program["units"]) <= set(unit_exits.invocations()):  # they are running
             return []

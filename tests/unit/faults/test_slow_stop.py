@@ -56,6 +56,19 @@ def test_a_hold_as_long_as_that_of_a_cell_keeps_other_units_from_starting_its_ow
     assert process.ProcessFault(context).bans == bans
 
 
+@pytest.mark.parametrize(
+    ("target", "bans"),
+    [
+        ({"pattern": "server"}, True),
+        ({"units": [UNIT, "api.docker.service"]}, True),
+        ({"units": ["api.docker.service"]}, False),
+    ],
+)
+def test_a_hold_bans_starts_unless_it_names_only_containers(node, target, bans):
+    context = Context("run", "held", {**STOPPED, **target}, 0, 5 * 10**9, True, in_episode=True)
+    assert process.ProcessFault(context).bans == bans
+
+
 @pytest.mark.parametrize("program", [STOPPED, RESTARTED])
 def test_a_fault_has_acted_while_systemd_stops_the_unit(node, program):
     fault = node.apply(program)
