@@ -4,16 +4,11 @@
 
 from __future__ import annotations
 
-import os
 import shutil
-import subprocess
-import sys
-from pathlib import Path
 
 import yaml
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
+from ansible_collections.foundation.testbed.tests.support.example_site import ROOT, describe_twin
 
-ROOT = Path(__file__).resolve().parents[2]
 REDIS = "/usr/bin/redis-server --protected-mode no"
 FURTHER_ENGINES = f"""
 - hosts: app
@@ -70,24 +65,7 @@ def write_twin(folder, name, subnet, has_mistakes=False, has_all_engines=False):
         ):
             playbook.write(FURTHER_ENGINES)
             hosts.write("\n[pod]\npod1 ansible_host=10.104.1.41\n")
-    new = [
-        sys.executable,
-        "-m",
-        command.__name__,
-        "new",
-        name,
-        "-i",
-        "inventories/staging",
-        "--playbook",
-        "site.yml",
-    ]
-    subprocess.run(
-        [*new, *(["--", "-e", "@mistakes.yml"] if has_mistakes else [])],
-        cwd=folder,
-        env={**os.environ, "PYTHONPATH": str(ROOT / ".collections")},
-        stdout=subprocess.DEVNULL,
-        check=True,
-    )
+    describe_twin(folder, name, has_mistakes)
     file = folder / "inventories" / name / "cluster.yml"
     cluster = yaml.safe_load(file.read_text()) | {"testbed_id": name, "subnet": subnet}
     for node in cluster["nodes"]:

@@ -22,12 +22,8 @@ FOUR_MISTAKES = {
 }
 
 
-def write_twin(folder, name, subnet, has_mistakes, checkout=ROOT):
-    """Copy the example into a new folder, and describe its twin; returns the folder.
-
-    Without a subnet, the lab keeps the id and the subnet that `testbed new` has chosen.
-    """
-    shutil.copytree(checkout / "examples/site", folder)
+def describe_twin(folder, name, has_mistakes, checkout=ROOT):
+    """Run `testbed new` in the copy of an example."""
     new = [
         sys.executable,
         "-m",
@@ -46,6 +42,15 @@ def write_twin(folder, name, subnet, has_mistakes, checkout=ROOT):
         stdout=subprocess.DEVNULL,
         check=True,
     )
+
+
+def write_twin(folder, name, subnet, has_mistakes, checkout=ROOT):
+    """Copy the example into a new folder, and describe its twin; returns the folder.
+
+    Without a subnet, the lab keeps the id and the subnet that `testbed new` has chosen.
+    """
+    shutil.copytree(checkout / "examples/site", folder)
+    describe_twin(folder, name, has_mistakes, checkout)
     if subnet:
         file = folder / "inventories" / name / "cluster.yml"
         lab = {"testbed_id": name, "subnet": subnet}
