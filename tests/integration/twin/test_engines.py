@@ -32,15 +32,21 @@ def on(site, host, command):
     return call(site, "ssh", host, command)
 
 
-def run(site, *faults, each_s=8, status=0):
-    """Run some faults one after the other, and return the last record of each on its first node."""
+def write_scenario(site, *faults, each_s=8):
+    """Write a scenario with some faults one after the other, and return its conditions."""
     conditions = [
         {"id": f"fault{place}", "at": f"{2 + place * each_s}s", "for": "4s", **fault}
         for place, fault in enumerate(faults)
     ]
     scenario = {"name": "faults", "system": NAME, "duration": f"{len(faults) * each_s + 8}s"}
     (site / "scenarios/faults.yml").write_text(yaml.safe_dump({**scenario, "conditions": conditions}))
-    call(site, "run", "scenarios/faults.yml", status=status)
+    return conditions
+
+
+def run(site, *faults, each_s=8):
+    """Run some faults, and return the last record of each on its first node."""
+    conditions = write_scenario(site, *faults, each_s=each_s)
+    call(site, "run", "scenarios/faults.yml")
     records = {(entry["fault"], entry["node"]): entry for entry in ledger(site, "record")}
     return [records.get((condition["id"], condition["nodes"][0])) for condition in conditions]
 
@@ -120,7 +126,8 @@ def test_a_cut_behind_the_router_and_a_call_reach_a_container(site):
 
 
 def test_a_fault_on_names_is_refused_as_it_would_miss_the_containers(site):
-    assert run(site, {"type": "name_service", "action": "nothing", "nodes": ["app1"]}, status=12) == [None]
+    write_scenario(site, {"type": "name_service", "action": "nothing", "nodes": ["app1"]})
+    assert "its own /etc/hosts" in call(site, "run", "scenarios/faults.yml", status=12)
 
 
 @pytest.mark.parametrize("host", ENGINES)
