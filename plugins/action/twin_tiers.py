@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import os
 from collections.abc import Mapping
-from pathlib import Path
 from typing import Any
 
 from ansible.utils.display import Display
@@ -28,7 +27,7 @@ from ..plugin_utils.twin.load_search import find_loads
 from ..plugin_utils.twin.open_line import OPEN_LOAD, OPEN_UNITS, has_line, replace_content, with_lines
 from ..plugin_utils.twin.running import Survey, survey_hosts, wake_units
 from ..plugin_utils.twin.standing_in import standing_in_of
-from ..plugin_utils.twin.tier_proposal import propose_managed, propose_tiers, with_managed
+from ..plugin_utils.twin.tier_proposal import propose_managed, propose_single_points, propose_tiers, with_managed
 
 WATCH_S = 3.0
 """Long enough for a balancer's health check."""
@@ -66,7 +65,7 @@ class ActionModule(TwinAction):
                 continue
             members = cluster.members(system)
             services = {host: surveys[host].unlisted(listed_units[host]) for host in members}
-            tiers = self._fill_in(file, services, surveys)
+            tiers = self._fill_in(system, services, surveys)
             for tier, units in tiers.items():
                 has_changed = True
                 for host in tier_places(members, cluster.node_groups())[tier]:
@@ -96,7 +95,7 @@ class ActionModule(TwinAction):
         name = os.path.relpath(file)
         if not loads:
             Display().display(
-                f"load      No port has a start page, a database or a broker. Write a load into {name}."
+                f"load      No port has a start page, a store or a greeting. Write a load into {name}."
             )
             return False
         lines = load_lines(loads)
@@ -110,9 +109,11 @@ class ActionModule(TwinAction):
         return True
 
     def _fill_in(
-        self, file: Path, services: Mapping[str, list[str]], surveys: Mapping[str, Survey]
+        self, system: str, services: Mapping[str, list[str]], surveys: Mapping[str, Survey]
     ) -> dict[str, list[str]]:
         """Write the proposal into a system's file; returns the tiers that it then has."""
+        file = all_systems()[system] / "system.yml"
+        own = loaded_cluster().systems[short_name(system)]
         groups = self.lab.cluster.node_groups()
         managed = propose_managed(services, groups, {host: surveys[host].disabled for host in services})
         programs = {host: surveys[host].programs for host in services}
@@ -121,12 +122,15 @@ class ActionModule(TwinAction):
         if not tiers:
             Display().display(f"units     The playbooks have left no service running, so {name} lists none.")
             return {}
-        lines = "".join(
-            f"\n            {line}"
-            for line in (*units_key.tier_lines(tiers), *units_key.managed_lines(list(managed)))
-        )
+        further = units_key.managed_lines(list(managed))
+        inputs = stored(self.original.secrets)
+        if inputs and "single_points" not in own.model_fields_set:
+            places = tier_places(list(services), groups)
+            single = propose_single_points({tier: places[tier] for tier in tiers}, inputs.inventory)
+            further += units_key.single_point_lines(single)
+        lines = "".join(f"\n            {line}" for line in (*units_key.tier_lines(tiers), *further))
         try:
-            replace_content(file, units_key.with_tiers(file.read_bytes(), tiers, list(managed)))
+            replace_content(file, units_key.with_tiers(file.read_bytes(), tiers, further))
         except OSError as error:
             Display().display(f"units     {name} cannot be changed ({error.strerror}). Give it these:{lines}")
             return {}

@@ -20,7 +20,9 @@ from urllib.parse import urlsplit
 from ..checks.http_request import any_certificate, valid_certificate
 
 WAIT_S = 0.7
-PAGE_S = 3.0
+PAGE_S = 20.0
+"""An application may compile itself at its first request, and a mail server may delay its greeting."""
+HANDSHAKE_S = 3.0
 MAX_BYTES = 2**18
 MAX_REDIRECTS = 3
 MAX_FILES = 500
@@ -34,15 +36,18 @@ class Greeting(NamedTuple):
     protocol: str
     message: bytes
     reply: bytes
+    wait_s: float = WAIT_S
 
 
+SERVER_SPEAKS_FIRST = rb'(220|\* OK|\+OK|"IMPLEMENTATION"|INFO)[ -]'
+"""How servers of SMTP, FTP, IMAP, POP3, Sieve and NATS begin. The host's own sshd is no part of the site."""
 # MySQL speaks first. Redis comes before HTTP, which it would take for an attack.
 GREETINGS = (
     Greeting("mysql", b"", rb"(?s)...\x00[\x0a\xff]"),
     Greeting("redis", b"*1\r\n$4\r\nPING\r\n", rb"\+PONG|-NOAUTH"),
     Greeting("postgresql", b"\x00\x00\x00\x08\x04\xd2\x16\x2f", rb"[SN]\Z"),
     Greeting("amqp", b"AMQP\x00\x00\x09\x01", rb"\x01\x00\x00"),
-    Greeting("http", b"GET / HTTP/1.0\r\n\r\n", rb"HTTP/1\."),
+    Greeting("http", b"GET / HTTP/1.0\r\n\r\n", rb"HTTP/1\.", PAGE_S),
 )
 _NAMING_LINE = re.compile(r"(?im)^[^#\n]*?(?:server_?name|serveralias|\bhost\b)(.*)$")
 _NAME = re.compile(r"(?<![\w.*/$-])(?:[a-z0-9][a-z0-9-]{0,62}\.){1,8}[a-z]{2,20}(?![\w.-])")
@@ -79,9 +84,11 @@ def _probe(address: str, port: int, names: Sequence[str]) -> dict[str, Any]:
     # TLS comes first, as a web server also answers plain text on such a port, with an error.
     for uses_tls in (True, False):
         for greeting in GREETINGS:
-            reply = _reply(address, port, uses_tls, greeting.message, server_name)
+            reply = _reply(address, port, uses_tls, greeting.message, server_name, greeting.wait_s)
             if reply is None:
                 break
+            if first := re.match(SERVER_SPEAKS_FIRST, reply):
+                return {"protocol": "greeting", "tls": uses_tls, "greeting": first[1].decode()}
             if re.match(greeting.reply, reply):
                 is_open = greeting.protocol == "http" or reply.startswith(b"+PONG")
                 probe = {"protocol": greeting.protocol, "tls": uses_tls, "needs_login": not is_open}
@@ -124,20 +131,23 @@ def connect(address: str, port: int, uses_tls: bool, timeout_s: float, name: str
 
 def _has_valid_certificate(address: str, port: int, name: str) -> bool:
     try:
-        with socket.create_connection((address, port), PAGE_S) as plain:
+        with socket.create_connection((address, port), HANDSHAKE_S) as plain:
             valid_certificate().wrap_socket(plain, server_hostname=name).close()
     except (OSError, ValueError):
         return False
     return True
 
 
-def _reply(address: str, port: int, uses_tls: bool, message: bytes, name: str = "") -> Optional[bytes]:
+def _reply(
+    address: str, port: int, uses_tls: bool, message: bytes, name: str = "", wait_s: float = WAIT_S
+) -> Optional[bytes]:
     """Return the start of a server's reply; None if it takes no such connection."""
     try:
         connection = connect(address, port, uses_tls, WAIT_S, name)
     except (OSError, ssl.SSLError):
         return None
     with connection, contextlib.suppress(OSError):
+        connection.settimeout(wait_s)
         connection.sendall(message)
         return connection.recv(MAX_BYTES)
     return b""

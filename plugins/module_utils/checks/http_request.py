@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Send the requests of a load that is an HTTP URL."""
+"""Send the requests of a load that is an HTTP URL, or wait for a server's greeting."""
 
 from __future__ import annotations
 
@@ -17,6 +17,7 @@ from typing import Any, Callable, Optional
 
 from ..linux.keepalive import probe_every_second
 from .channels import Abandon, NewChannels, Report, Sender
+from .greeting import Greeting
 from .http_answer import HttpAnswer
 
 Request = Mapping[str, Any]
@@ -98,6 +99,8 @@ def only_reads(request: Request) -> bool:
 
 def message_of(request: Request, keeps_connection: bool = False) -> bytes:
     """Return the bytes of a request. Its own headers replace the default ones. Pure."""
+    if request.get("greeting"):
+        return b""
     body = str(request["body"]).encode()
     defaults = {"Host": request["authority"], "User-Agent": "foundation-testbed", "Accept": "*/*"}
     own = {name.lower() for name in request["headers"]}
@@ -150,7 +153,8 @@ def _family_of(host: str) -> Optional[socket.AddressFamily]:
 
 
 def _new_answer(request: Request, keeps_connection: bool = False) -> HttpAnswer:
-    return HttpAnswer(request["method"], request.get("contains", "").encode(), keeps_connection)
+    wanted = request.get("contains", "").encode()
+    return Greeting(wanted) if request.get("greeting") else HttpAnswer(request["method"], wanted, keeps_connection)
 
 
 def _judge(request: Request, answer: HttpAnswer, look: Optional[Look]) -> str:

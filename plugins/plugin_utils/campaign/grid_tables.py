@@ -43,6 +43,10 @@ TIMES = (
     "A time is the longest outage during the fault, and a range spans several runs. "
     "The time after `then` is an outage after the fault had ended."
 )
+BACK_IN = (
+    "back in: the time until a single point of failure has its units and ports again, and requests succeed. "
+    "It counts from a crash, a restart or a reboot, and from the end of any other fault."
+)
 CUT_SHORT = "≥: the outage lasted until the testbed ended the fault."
 FAILED_ONCE = (
     "✗?: the cell failed once. `only after other faults` means that it failed after other cells had run, "
@@ -189,8 +193,10 @@ def explanations(grid: GridResults) -> Iterator[str]:
 def marks(grid: GridResults) -> Iterator[str]:
     """Yield the meaning of the times, marks and failures that a grid shows."""
     states = {cell.state for cell in grid.cells}
-    if any(cell.longest_s for cell in grid.cells):
+    if any(cell.longest_s and not cell.is_single_point for cell in grid.cells):
         yield TIMES
+    if any(cell.is_single_point for cell in grid.cells):
+        yield BACK_IN
     if any(cell.is_cut_short for cell in grid.cells):
         yield CUT_SHORT
     if CellState.FAILED in states:

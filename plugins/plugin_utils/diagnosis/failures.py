@@ -11,6 +11,7 @@ from ..judge.evictions import eviction_hint
 from ..judge.holdings import overlaps
 from ..judge.outages import longest
 from ..records.judgement import (
+    LATE_RETURN,
     LOAD_FAILS,
     LOST_WRITES,
     NOT_RESTARTED,
@@ -24,7 +25,7 @@ from ..records.judgement import (
 )
 from ..records.kind import Kind
 from . import places
-from .diagnosis import Diagnosis, Topic
+from .diagnosis import MAX_LINES, Diagnosis, Topic
 from .down_unit import DownUnit, end_words, never_came_back, stayed_down
 from .failed_requests import requests_in
 from .lasting import was_down_throughout
@@ -49,6 +50,8 @@ def _of_failure(scene: Scene, kind: str, judgement: Judgement) -> Diagnosis | No
         return _of_server(scene, kind, judgement)
     if kind in (OUTAGE, LOAD_FAILS):
         return _of_outage(scene)
+    if kind == LATE_RETURN:
+        return _of_late_return(scene, judgement)
     if kind == TWO_HOLDERS:
         return _of_two_holders(scene, judgement)
     if kind == LOST_WRITES:
@@ -108,6 +111,28 @@ def _of_outage(scene: Scene) -> Diagnosis | None:
     if unit := _in_systemd(down):
         return unit.model_copy(update={"why": [*unit.why[-1:], requests_in(scene, outage).seen]})
     return diagnosis
+
+
+def _of_late_return(scene: Scene, judgement: Judgement) -> Diagnosis:
+    """Name the unit that came back last, or else the hop at which the requests kept failing."""
+    served = scene.results.serving_again
+    node = judgement.nodes[0]
+    why = [scene.shortened(judgement.reason)]
+    title = f"{scene.names(node)} serves again too late"
+    if served and served.unit:
+        name = scene.label(node, served.unit)
+        return Diagnosis(
+            title=f"{name} comes back too late",
+            cause=f"{name} comes back late",
+            why=why,
+            log=scene.first_error([(node, served.unit)]),
+            where=places.of_settings(scene, node, served.unit),
+        )
+    outage = _of_outage(scene)
+    is_explained = outage and outage.topic != Topic.SINGLE_HOST
+    if outage and is_explained:
+        return outage.model_copy(update={"title": title, "why": [*why, *outage.why][:MAX_LINES]})
+    return Diagnosis(title=title, why=why, log=scene.first_error(scene.units_on(*scene.plan.logs.nodes)))
 
 
 def _down_while_both_held(scene: Scene, judgement: Judgement) -> list[DownUnit]:

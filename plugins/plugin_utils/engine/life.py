@@ -13,6 +13,7 @@ from .hosts import Hosts
 from .mapping import mapping
 from .playing import admit_playbooks, playing
 from .preflight import admit, preflight
+from .returning import watching_return
 from .run import Run
 from .settled import ending_once_settled
 from .starting import start
@@ -48,9 +49,10 @@ def carry_out(run: Run, hosts: Hosts, user: User) -> bool:
         if start(run, hosts, user):
             with (
                 playing(run, hosts, user),
-                mapping(run, hosts),
+                mapping(run, hosts) as maps,
                 ending_once_decided(run, hosts, user),
                 ending_once_settled(run, hosts, user),
+                watching_return(run, hosts, user, maps),
             ):
                 has_finished = follow_all(run, hosts, user)
             as_planned = has_finished

@@ -25,15 +25,15 @@ BEFORE_FAULT_S = 0.6
 
 
 @contextlib.contextmanager
-def mapping(run: Run, hosts: Hosts) -> Iterator[None]:
-    """Add to the run's maps while the caller follows the run."""
+def mapping(run: Run, hosts: Hosts) -> Iterator[RunMaps | None]:
+    """Yield the run's maps, and add to them while the caller follows the run."""
     maps = RunMaps.read(run.folder)
     if maps is None:
-        yield
+        yield None
         return
     watcher = _Watcher(run, Cartographer.of_plan(run.plan, hosts), maps)
     with beside(watcher.watch, is_wanted=bool(run.state.watches or run.plan.site.roles)):
-        yield
+        yield maps
     watcher.finish()
 
 

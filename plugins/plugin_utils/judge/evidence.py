@@ -13,7 +13,7 @@ from ...module_utils.agent.ledger import AFTER_LOAD, ASKED_AGAIN
 from ..records.columns import Columns, to_columns
 from ..records.judgement import Judgement
 from ..records.ledger_entry import Entry
-from ..records.outage import Holding
+from ..records.outage import Holding, ServingAgain
 from ..records.plan import Plan
 from ..records.results import JudgedCheck, JudgedFault, MachineLoad, SteadyStates
 from ..records.run_records import RunRecords
@@ -31,6 +31,7 @@ from .outage_periods import Period
 from .outages import Outages, find_outages
 from .parts import final_part
 from .playbooks import harmless_cpu_s, playbook_proof
+from .serving_again import left_alone_s, time_to_serve
 from .waiting import Waiting, waiting_of
 
 Part = TypeVar("Part")
@@ -102,6 +103,16 @@ class RunEvidence:
     def outages(self) -> Outages:
         """The outages that the load has met."""
         return find_outages(self.plan, self.columns, self.faults)
+
+    @cached_property
+    def serving_again(self) -> ServingAgain | None:
+        """How long a single point of failure took; None if the plan hit none, or that was not measured."""
+        promise = self.plan.serving_again
+        returned = self.records.maps.returned if self.records.maps else None
+        fault = next((fault for fault in self.faults if promise and fault.id == promise.fault), None)
+        if not (returned and fault and fault.proved) or self.outages.unmeasured:
+            return None
+        return time_to_serve(left_alone_s(fault, self.plan), returned, self.outages.found)
 
     @cached_property
     def holdings(self) -> list[Holding]:

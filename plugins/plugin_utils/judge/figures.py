@@ -62,7 +62,7 @@ def _of_outages(evidence: RunEvidence) -> Fields:
     for fault in evidence.faults:
         if fault.applied_s is not None:
             fault.cost = cost_of(fault, evidence.plan, evidence.columns, evidence.faults, outages.found)
-    return {"outages": outages.found}
+    return {"outages": outages.found, "serving_again": evidence.serving_again}
 
 
 def _of_holdings(evidence: RunEvidence) -> Fields:

@@ -33,7 +33,9 @@ from .promises import (
     planned_checks,
     promised_restarts,
     promises_of,
+    single_points,
 )
+from .serving_again import planned_serving_again
 from .site import planned_site, site_problems
 from .tolerance import damaged_systems, expected_steps, replica_groups
 from .value_size import value_size_problems
@@ -130,6 +132,8 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
             "rate_share": scenario.workload.minimum_rate_share,
         },
     }
+    if promise := planned_serving_again(plan, single_points(scenario.system, cluster)):
+        plan["serving_again"] = promise
     if problems := [*plan_problems(plan, cluster), *missing_metrics(plan, cluster)]:
         raise scenario.source(scenario_id).refused(problems)
     endpoints = cluster.endpoints(scenario.system)

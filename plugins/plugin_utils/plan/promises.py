@@ -62,6 +62,7 @@ def naming_problems(system: str, cluster: ClusterView) -> Iterator[Mistake]:
         load_hosts(system, cluster)
         promised_restarts(system, cluster)
         exempt_units(system, cluster)
+        single_points(system, cluster)
         planned_checks(system, cluster)
     except ValueError as error:
         yield from mistakes_in(error)
@@ -79,6 +80,15 @@ def promised_restarts(system: str, cluster: ClusterView) -> dict[str, list[str]]
 def exempt_units(system: str, cluster: ClusterView) -> dict[str, list[str]]:
     """Return, by node, the units whose loss may exceed `longest_outage`; raises ValueError."""
     return cluster.layout(system).units_named("outage.exempt", promises_of(system, cluster).outage.exempt)
+
+
+def single_points(system: str, cluster: ClusterView) -> dict[str, float]:
+    """Return the seconds within which each single point of failure must serve again; raises ValueError."""
+    by_node: dict[str, float] = {}
+    for name, within_s in promises_of(system, cluster).single_points.items():
+        for node in cluster.layout(system).nodes_named("single_points", [name]):
+            by_node[node] = min(within_s, by_node.get(node, within_s))
+    return by_node
 
 
 def planned_checks(system: str, cluster: ClusterView) -> dict[str, Any] | None:

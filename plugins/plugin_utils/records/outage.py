@@ -102,6 +102,26 @@ def _cost_words(outage: Outage | None, failed: int) -> str:
     return f"{outage.words if outage else 'none'}, {counted(failed, 'request')} failed"
 
 
+class ServingAgain(BaseModel):
+    """How long a single point of failure took to serve again. The two bounds differ by one look at it."""
+
+    from_s: float
+    """When it was left to itself: at a crash or a reboot, or at the end of a lasting fault."""
+    least_s: float
+    most_s: float | None = None
+    """None if it was not back when the load ended."""
+    unit: str = ""
+    missing: str = ""
+    """The unit or the port that came back last, unless the requests failed for longer."""
+
+    @property
+    def words(self) -> str:
+        """The time, such as `back in 1.2 s`."""
+        if self.most_s is None:
+            return f"not back in {self.least_s:.0f} s"
+        return f"back in {seconds_words(self.most_s, self.most_s)}"
+
+
 class Holding(BaseModel):
     """A period in which a node had a floating address."""
 

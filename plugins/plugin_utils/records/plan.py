@@ -30,7 +30,7 @@ from .plan_criteria import (
 )
 from .plan_faults import PlannedFault, PlannedPlaybook
 from .plan_load import PlannedLoad
-from .plan_site import PlannedSite
+from .plan_site import PlannedServingAgain, PlannedSite
 from .plan_values import Name, Seconds
 
 RECOVERY_WINDOW_S = 5.0
@@ -104,6 +104,7 @@ class Plan(Strict):
     """By floating address, the node that the scenario's name for its holder was taken to mean."""
     restarts: dict[Name, list[Name]] = Field(default={})
     """By node, the units that must come back by themselves after a crash."""
+    serving_again: PlannedServingAgain | None = None
     excuse_starvation: bool = True
     expect: str = ""
     backends: list[str] = Field(default=[])

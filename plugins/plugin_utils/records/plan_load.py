@@ -56,6 +56,8 @@ class PlannedRequest(Strict):
     contains: str = ""
     with_id: bool = False
     verify_certificate: bool = False
+    greeting: bool = False
+    """Whether nothing is sent, and the server's first line is the answer."""
     hidden_variable: str = ""
     """The name under which the sending host has the parts that are `(hidden)` here."""
 

@@ -8,7 +8,10 @@ from pydantic import Field
 
 from ...module_utils.services import PeerGroup
 from ..inputs.fields import Strict
-from .plan_values import Name
+from .plan_values import Name, Seconds
+
+CALM_S = 5.0
+"""A site serves again once it has had no outage for this long."""
 
 
 class PlannedGroup(Strict):
@@ -26,6 +29,14 @@ class PlannedRole(Strict):
     group: str
     role: str
     node: Name
+
+
+class PlannedServingAgain(Strict):
+    """The single points of failure that a `fault` hits, and their time to serve again."""
+
+    fault: str
+    nodes: list[Name]
+    within_s: Seconds
 
 
 class PlannedSite(Strict):

@@ -26,7 +26,7 @@ from .anomaly_kinds import UNNAMED, gravest_first, rank
 from .detection import Detection
 from .judgement import Judgement
 from .judgement import Verdict as Verdict
-from .outage import FaultCost, Holding, Outage
+from .outage import FaultCost, Holding, Outage, ServingAgain
 from .plan_criteria import PlannedSteadyState
 from .plan_faults import PlannedFault
 from .playbook_runs import JudgedPlaybook
@@ -409,6 +409,7 @@ class Results(Part):
     outages: list[Outage] = []
     outages_unknown: str = ""
     """Why outages could not be measured."""
+    serving_again: ServingAgain | None = None
     losses: list[Loss] = []
     """The acknowledged writes that were lost, whether or not `longest_loss` allows that."""
     playbooks: list[JudgedPlaybook] = []

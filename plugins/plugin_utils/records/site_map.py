@@ -96,6 +96,18 @@ class Takeover(BaseModel):
     host: Text = ""
 
 
+class Return(BaseModel):
+    """When the units and ports of a single point of failure came back, in the run's time."""
+
+    missing_s: Figure = 0.0
+    """When something was last seen to be missing."""
+    whole_s: Figure | None = None
+    """When all was there after that; None if it never was."""
+    unit: Text = ""
+    missing: Text = ""
+    """The unit that was last missing, or one of its ports, in words."""
+
+
 class RunMaps(BaseModel):
     """The maps of one run, in the order in which they are taken."""
 
@@ -106,6 +118,7 @@ class RunMaps(BaseModel):
     at_fault: SiteMap | None = None
     """Just before the first fault, if the plan aims at a role."""
     takeover: Takeover | None = None
+    returned: Return | None = None
     after: SiteMap | None = None
     waited_s: Figure = 0.0
     """The time from the end of the load to `after`."""

@@ -108,6 +108,8 @@ def command_words(part: PlannedLoad, hosts: Sequence[str]) -> str:
     rest = f"{load_words(part)}{kept} from {listed(hosts)}, {timeout_words(part)}"
     if part.store:
         return f"{start}writes to {printable(part.store.words, 200)}: {rest}"
+    if part.request and part.request.greeting:
+        return f"{start}the greeting of {printable(part.request.authority, 200)}: {rest}"
     if request := part.request:
         scheme = "https" if request.tls else "http"
         url = printable(f"{scheme}://{request.authority}{request.path.partition('?')[0]}", 200)

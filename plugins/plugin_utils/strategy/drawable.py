@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 from ...module_utils.cluster_view import ClusterView
-from ...module_utils.fault_variant import LISTS_CALLS, Cell
+from ...module_utils.fault_variant import COLD, ISOLATES, LISTS_CALLS, Cell
 from ...module_utils.mistake import Mistake, mistakes_in
 from ...module_utils.words import duration
 from ..plan.faults import unfit_nodes
@@ -170,6 +170,8 @@ def _why_too_few_nodes(name: str, space: Space) -> str:
     choice = space.choices[name]
     is_connection = choice.variant.is_pair and space.profile.tells_services_apart
     min_members = 2 if is_connection else choice.variant.fewest_members
+    if isinstance(choice.variant, Cell) and space.single_points and {ISOLATES, COLD} & {*choice.variant.part}:
+        min_members = 1
     members = space.members if choice.kind.may_take_down() else space.running
     if len(members) < min_members:
         return f"at least {min_members} members are needed"

@@ -11,7 +11,7 @@ from pydantic import BaseModel, ConfigDict, Field
 from ..diagnosis.diagnosis import Diagnosis
 from ..records.detection import Detection
 from ..records.judgement import HANGS, Doubt
-from ..records.outage import FaultCost
+from ..records.outage import FaultCost, ServingAgain
 from ..records.read_back import Loss
 from ..records.site_map import SiteMap, Takeover
 from .calls import CountedCall
@@ -85,6 +85,7 @@ class SiteFacts(_Record):
     takeover: Takeover | None = None
     cost: FaultCost | None = None
     """The longest outages and the failed requests of all its faults; None if they were not measured."""
+    serving_again: ServingAgain | None = None
     losses: list[Loss] = []
     """The largest losses of acknowledged writes."""
     lost: int = 0

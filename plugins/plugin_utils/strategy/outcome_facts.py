@@ -28,6 +28,7 @@ def site_facts(results: Results, records: RunRecords) -> SiteFacts:
     facts = SiteFacts(
         connections=_connections(records),
         cost=_cost(results),
+        serving_again=results.serving_again,
         losses=sorted(results.losses, key=lambda loss: -loss.count)[:MAX_LOSSES],
         lost=sum(loss.count for loss in results.losses),
         stayed_down=any(fault.stayed_down for fault in results.faults),

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from .fault_plan import LEADER, DrawnFault, FaultPlan
 from .redeploying import redeploys
+from .single_points import time_to_serve_ms
 from .space import Space
 
 
@@ -30,6 +31,8 @@ def is_exempt(fault: DrawnFault, space: Space) -> bool:
     """Return whether a fault may hit a known single point of failure."""
     if redeploys(space.choices[fault.variant].variant):  # it should take nothing away
         return False
+    if time_to_serve_ms(fault.nodes, fault.extra_parameters, space):
+        return True
     nodes = list(space.cluster.endpoints(space.system)) if fault.nodes == LEADER else fault.nodes
     return space.promise is not None and space.promise.is_exempt(fault, space.services.nodes_of(nodes))
 

@@ -14,6 +14,7 @@ from ...module_utils.fault_variant import AT_A_CALL, Cell
 from ...module_utils.mistake import Mistake
 from ..inputs.validation import InputError, parse_model
 from ..plan.faults import TooManyDown, first_fault_mistake
+from ..plan.promises import single_points
 from ..scenario.conditions import Condition
 from ..scenario.scenario import Scenario
 from ..scenario.search import LONGEST_EPISODE_S
@@ -80,6 +81,8 @@ class Space:
         self.has_leader = "leader" in cluster.states[self.system] and may_hit_every_server
         """Whether faults can be aimed at the leader."""
         self.promise = OutagePromise.of(subject, cluster)
+        self.single_points = single_points(self.system, cluster)
+        """By host, the seconds within which it must serve again."""
         self.choices: dict[str, Choice] = {}
         self.left_out: dict[str, str] = {}
         self.grid_faults: list[Cell] = []

@@ -124,7 +124,8 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None, url_rate: i
     if "workload" not in data and tests.has_load:
         data = {**data, "workload": {"engine": "command"}}
         loads = tests.named_loads.values()
-        if url_rate and loads and all(load.request and "rate" not in load.model_fields_set for load in loads):
+        pages = [load for load in loads if load.request and not load.waits_for_greeting]
+        if url_rate and loads and all(load in pages and "rate" not in load.model_fields_set for load in loads):
             data["workload"]["rate"] = url_rate
     if is_open := _leaves_load_open(data.get("workload")):
         data = {**data, "workload": {**data["workload"], "rate": RATE}}

@@ -20,7 +20,7 @@ from .url_variables import TEMPLATE, masked
 
 URL_FORMS = (
     "http://HOST/PATH, postgresql://USER@HOST/DATABASE, mysql://USER@HOST/DATABASE, redis://HOST/0, "
-    "redis+sentinel://HOST,HOST/MASTER/0 or amqp://USER@HOST/VHOST"
+    "redis+sentinel://HOST,HOST/MASTER/0, amqp://USER@HOST/VHOST, or tcp://HOST:PORT for a greeting"
 )
 _SCHEME = re.compile(r"[a-z][\w+.-]{0,30}(?::[a-z][\w+-]{0,30}){0,3}://", re.IGNORECASE)
 _OF_GO = re.compile(

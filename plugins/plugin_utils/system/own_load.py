@@ -23,7 +23,7 @@ from .hidden_parts import UrlSecrets
 from .passwords import Secret, parse_secret
 from .store_parameters import tls_files_in
 from .store_url import SENTINEL_FORM, StoreUrl, parse_store_url, scheme_of
-from .url_request import Headers, Method, checked_url, planned_request
+from .url_request import Headers, Method, checked_url, greeting_request, planned_request
 from .url_variables import TEMPLATE, starts_with_variable, variables_to_fill
 
 LONGEST_S = 300.0
@@ -32,10 +32,15 @@ MAX_URL_TIMEOUT_S = 120.0
 STORE_RATE = 10.0
 """Half of these writes log in first, which costs a database far more than a page costs a web server."""
 A_COMMAND, AN_HTTP_URL, A_STORE = "a command", "a url", "the url of a database or a broker"
+A_GREETING = "a url of tcp or tls"
+GREETING_RATE = 5.0
+"""Such a server often starts a process for each connection."""
 KINDS_OF_KEYS = {
     **dict.fromkeys(("users", "endless"), (A_COMMAND,)),
-    **dict.fromkeys(("rate", "timeout", "connections"), (AN_HTTP_URL, A_STORE)),
-    **dict.fromkeys(("method", "headers", "body", "status", "contains", "with_id"), (AN_HTTP_URL,)),
+    **dict.fromkeys(("rate", "timeout"), (AN_HTTP_URL, A_STORE, A_GREETING)),
+    "connections": (AN_HTTP_URL, A_STORE),
+    "contains": (AN_HTTP_URL, A_GREETING),
+    **dict.fromkeys(("method", "headers", "body", "status", "with_id"), (AN_HTTP_URL,)),
     "verify_certificate": (AN_HTTP_URL,),
     "password": (A_COMMAND, A_STORE),
     **dict.fromkeys(("queue_arguments", "sentinel_password"), (A_STORE,)),
@@ -63,6 +68,8 @@ def _kinds_of(url: str) -> set[str]:
         return {A_STORE}
     if re.match(r"(?i)https?://", url):
         return {AN_HTTP_URL}
+    if re.match(r"(?i)(tcp|tls)://", url):
+        return {A_GREETING}
     return {A_STORE, AN_HTTP_URL} if TEMPLATE.search(url.partition("://")[0]) else set()
 
 
@@ -92,9 +99,9 @@ class OwnLoad(Command):
     endless: bool = False
     """Set it for a command that does not exit by itself. It gets SIGTERM soon after the load ends."""
     url: Annotated[str, AfterValidator(_url)] | None = Field(default=None, repr=False)
-    """Instead of a command: an `http` or `https` URL with an IPv4 address or a name, or [that of a database
-    or a broker](loads.md#a-database-or-a-broker). It is used at a fixed rate, and may have
-    [variables](loads.md#variables).
+    """Instead of a command: an `http` or `https` URL with an IPv4 address or a name, [that of a database
+    or a broker](loads.md#a-database-or-a-broker), or `tcp://` or `tls://` for [a
+    greeting](loads.md#a-greeting). It is used at a fixed rate, and may have [variables](loads.md#variables).
     """
     password: OwnPassword = Field(default="", repr=False)
     """Not for HTTP: [a password](loads.md#passwords), best as `"{{ NAME }}"`. A command gets it in
@@ -106,7 +113,7 @@ class OwnLoad(Command):
     """
     rate: Annotated[float, Field(ge=1, le=MAX_URL_RATE)] = 50.0
     """Only for a URL: the requests per second, of all senders together.
-    Default: `50`; `10` for a database or a broker
+    Default: `50`; `10` for a database or a broker, and `5` for a greeting
     """
     timeout: Annotated[Time, Field(le=MAX_URL_TIMEOUT_S), durations(0.1, MAX_URL_TIMEOUT_S)] | None = None
     """Only for a URL: the time limit for an answer.
@@ -127,7 +134,7 @@ class OwnLoad(Command):
     Default: any of 2xx
     """
     contains: Annotated[str, Field(max_length=1000)] = ""
-    """Only for HTTP: a text that the body of each answer must have."""
+    """For HTTP, a text that the body of each answer must have; or else the greeting."""
     with_id: bool = False
     """Only for HTTP: replaces `$TESTBED_ID` in the URL's path and query, the headers and the body."""
     verify_certificate: bool = False
@@ -144,6 +151,8 @@ class OwnLoad(Command):
             store = self.store
             if self.url and own == [AN_HTTP_URL] and not self.variables:
                 checked_url(self.url)
+            if self.url and own == [A_GREETING] and not self.variables:
+                greeting_request(self.url)
         except Mistake as mistake:
             raise mistake.under("url") from None
         for key, kinds in KINDS_OF_KEYS.items():
@@ -211,11 +220,19 @@ class OwnLoad(Command):
         return {setting: path for setting, path in files.items() if not TEMPLATE.search(path)}
 
     @property
+    def waits_for_greeting(self) -> bool:
+        """Whether it only connects, and reads the server's first line."""
+        return self.url is not None and A_GREETING in _kinds_of(self.url)
+
+    @property
     def request(self) -> dict[str, Any] | None:
         """The `request` of a plan; None for a command or a store."""
         if self.url is None or self.variables or self.store_kinds:
             return None
-        request = planned_request(self.url, self.method, self.headers, self.body, self.status)
+        if self.waits_for_greeting:
+            request = greeting_request(self.url)
+        else:
+            request = planned_request(self.url, self.method, self.headers, self.body, self.status)
         optional_keys = {"contains", "with_id", "verify_certificate"}
         return request | self.model_dump(include=optional_keys, exclude_defaults=True)
 
@@ -234,7 +251,11 @@ class OwnLoad(Command):
     @property
     def usual_rate(self) -> float:
         """The requests per second, unless a scenario has another rate."""
-        return STORE_RATE if self.store and "rate" not in self.model_fields_set else self.rate
+        if "rate" in self.model_fields_set:
+            return self.rate
+        if self.waits_for_greeting:
+            return GREETING_RATE
+        return STORE_RATE if self.store else self.rate
 
     @property
     def fails_over(self) -> bool:

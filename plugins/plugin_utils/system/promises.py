@@ -32,6 +32,7 @@ ACKNOWLEDGED = "acknowledged"
 EXACTLY_ONCE = "everything acknowledged is there exactly once"
 """The name of a check under `acknowledged` that was given none."""
 MAX_PROMISED_OUTAGE_S = 120.0
+MAX_TIME_TO_SERVE_S = 240.0
 MAX_DIFFERENCES = 100
 MAX_PROMISED_LOSS_S = 600.0
 FIRST_UP = "in a twin, the first `testbed up` fills in the units"
@@ -70,6 +71,7 @@ def _restarted(given: Any) -> Any:
     return None if given == [] else _services(given)
 
 
+TimeToServe = Annotated[Duration, Field(ge=1, le=MAX_TIME_TO_SERVE_S), durations(1, MAX_TIME_TO_SERVE_S)]
 LoadName = Annotated[str, BeforeValidator(text(r"\w[\w -]{0,29}", "a name of at most 30 letters and digits"))]
 CheckName = Annotated[
     str,
@@ -281,6 +283,10 @@ class LoadAndPromises(HandWritten):
     """How many seconds of acknowledged writes a fault [may lose](loads.md#lost-writes). It applies to a
     database or a broker as the load, to `acknowledged`, and to the workload `set`.
     Default: no write may be lost
+    """
+    single_points: Annotated[dict[str, TimeToServe], Field(max_length=MAX_DIFFERENCES)] = Field(default={})
+    """The tiers, services or hosts that [nothing can take over from](outages.md#single-points-of-failure),
+    each with the time within which it must serve again by itself, such as `{db: 60s}`.
     """
     outage: OutageTerms = OutageTerms()
     """What counts as an outage, and where `longest_outage` applies."""

@@ -18,6 +18,9 @@ from ..inputs.forms import also_takes
 URL_ALONE = re.compile(r"\s*https?://\S*\s*", re.IGNORECASE)
 SET_BY_THE_TESTBED = ("connection", "content-length", "transfer-encoding")
 HOST = re.compile(r"[\w-]{1,63}(\.[\w-]{1,63})*\.?", re.ASCII)
+_GREETING_URL = re.compile(
+    rf"(?P<scheme>tcp|tls)://(?P<host>{HOST.pattern}):(?P<port>[0-9]{{1,5}})/?", re.ASCII | re.IGNORECASE
+)
 _LOGIN = re.compile(
     r"""
       [^/?]* @
@@ -60,6 +63,16 @@ def checked_url(given: str) -> str:
     if _is_list(given):
         raise Mistake(given="a list of URLs", allowed="one URL, or each URL with a name under `loads`")
     return given.strip()
+
+
+def greeting_request(url: str) -> dict[str, Any]:
+    """Return the `request` of a plan for a URL such as `tcp://ADDRESS:25`; raises a Mistake."""
+    parts = _GREETING_URL.fullmatch(url.strip())
+    if parts is None or not 0 < int(parts["port"]) < 2**16:
+        allowed = "tcp://ADDRESS:PORT or tls://ADDRESS:PORT, with an IPv4 address or a name"
+        raise Mistake(given="a URL without a port, or with a user or a path", allowed=allowed)
+    scheme = "https" if parts["scheme"].lower() == "tls" else "http"
+    return planned_request(f"{scheme}://{parts['host']}:{parts['port']}", "GET", {}, "", []) | {"greeting": True}
 
 
 def _is_list(url: str) -> bool:

@@ -47,11 +47,13 @@ class Page(BaseModel):
 class Probe(BaseModel):
     """What an entrance has answered."""
 
-    protocol: Literal["http", "postgresql", "mysql", "redis", "amqp"]
+    protocol: Literal["http", "postgresql", "mysql", "redis", "amqp", "greeting"]
     tls: bool
     pages: Annotated[list[Page], Field(max_length=20)] = []
     master: Annotated[str, Field(pattern=r"^[A-Za-z0-9_.-]{0,100}$")] = ""
     needs_login: bool = False
+    greeting: Annotated[str, Field(pattern=r'^[A-Z0-9 *+"]{0,20}$')] = ""
+    """How the first line of a server that speaks first begins."""
 
 
 @dataclass(frozen=True)
@@ -71,11 +73,18 @@ class Candidate:
         """Whether it is a request to a web server."""
         return self.probe.protocol == "http"
 
+    @property
+    def is_greeting(self) -> bool:
+        """Whether it only waits for a server's first line."""
+        return self.probe.protocol == "greeting"
+
     def url(self, login: str = "") -> str:
         """Return its URL. A client of a store gets all hosts, and fails over among them."""
         probe = self.probe
         addresses = self.entrance.addresses
         port = self.entrance.port
+        if self.is_greeting:
+            return f"{'tls' if probe.tls else 'tcp'}://{addresses[0]}:{port}"
         has_secure_scheme = probe.tls and probe.protocol in ("http", "redis", "amqp")
         scheme = f"{probe.protocol}s" if has_secure_scheme else probe.protocol
         if self.is_http:
@@ -91,6 +100,7 @@ class Candidate:
 class Rank(NamedTuple):
     """How much of a site a load tests; the highest rank is proposed."""
 
+    does_work: bool
     tiers: int
     survives_one_host: bool
     units: int
@@ -175,9 +185,10 @@ def rank_of(candidate: Candidate, loaded: SiteMap | None, tier_of: Mapping[str, 
     entrance = candidate.entrance
     probe = candidate.probe
     client_fails_over = bool(probe.master) or (
-        probe.protocol not in ("http", "redis") and len(entrance.addresses) > 1
+        probe.protocol not in ("http", "redis", "greeting") and len(entrance.addresses) > 1
     )
     return Rank(
+        does_work=not candidate.is_greeting,
         tiers=max(len({tier_of[end.host] for end in ends}), 1),
         survives_one_host=entrance.is_floating or client_fails_over,
         units=len({(tier_of[end.host], end.unit) for end in ends if end.unit}),
@@ -214,6 +225,8 @@ def http_load(url: str, name: str = "", contains: str = "", verifies: bool = Fal
 def _written(candidate: Candidate) -> str:
     if candidate.is_http:
         return http_load(candidate.url(), candidate.name, candidate.contains, candidate.verifies)
+    if candidate.is_greeting:
+        return f"{{url: {json.dumps(candidate.url())}, contains: {json.dumps(candidate.probe.greeting)}}}"
     user = "" if candidate.probe.protocol == "redis" else "USER"
     url = candidate.url(f"{user}:{{{{ PASSWORD_VARIABLE }}}}@" if candidate.probe.needs_login else "")
     if candidate.probe.protocol == "amqp":

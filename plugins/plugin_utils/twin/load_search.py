@@ -70,7 +70,7 @@ def find_loads(
         watched.sort(key=lambda pair: rank_of(pair[0], pair[1], tier_of), reverse=True)
         found = [candidate for candidate, _loaded in watched]
     for place, candidate in enumerate(found[: 1 + MAX_ALTERNATIVES]):
-        if request := _as_try(candidate, system, observer).request:
+        if candidate.is_http and (request := _as_try(candidate, system, observer).request):
             contains = find_contains(hosts.by_name[observer], request, probes, list(cluster.nodes))
             found[place] = replace(candidate, contains=contains)
     return found
@@ -106,7 +106,7 @@ def _probe(
 
 def _as_try(candidate: Candidate, system: str, observer: str) -> LoadTry:
     sent = what_is_sent(system, "", OwnLoad.model_validate(as_load(candidate)))
-    if candidate.is_http:
+    if "request" in sent:
         return LoadTry(observer, system, [], {}, sent["request"])
     further = {"store": {**sent["store"], "system": system}, "only_connects": True}
     return LoadTry(observer, system, [], {}, further=further)

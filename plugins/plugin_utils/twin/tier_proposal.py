@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 
 from ...module_utils.services import EVERY_NODE
 from ..system.tiers import tier_places
+from .inventory import SiteInventory
 
 # Words in the names of groups that say where or what a host is, but not what it does.
 VAGUE_WORDS = frozenset({
@@ -112,6 +113,26 @@ def propose_managed(
         if shared and all(unit in disabled[host] for unit in partial for host in hosts):
             managed = dict.fromkeys(sorted(partial), hosts) | managed
     return managed
+
+
+def propose_single_points(places: Mapping[str, Sequence[str]], inventory: SiteInventory) -> list[str]:
+    """Return the tiers for which the whole inventory has only one host; `places` has those of the twin."""
+    single = []
+    for tier, hosts in places.items():
+        if len(hosts) != 1:
+            continue
+        # The tier of a host's own name has what none of its groups has in common.
+        members = inventory.members(tier) or _absent_peers(hosts[0], places, inventory)
+        if all(name in hosts or inventory.is_controller(name) for name in members):
+            single.append(tier)
+    return single
+
+
+def _absent_peers(host: str, places: Mapping[str, Sequence[str]], inventory: SiteInventory) -> list[str]:
+    """Return the hosts that are in exactly the groups of a host, but that the twin lacks."""
+    present = {name for hosts in places.values() for name in hosts}
+    groups = inventory.groups_of(host)
+    return [name for name in inventory.hosts if name not in present and inventory.groups_of(name) == groups]
 
 
 def with_managed(

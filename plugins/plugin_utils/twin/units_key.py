@@ -13,6 +13,7 @@ from .open_line import OPEN_UNITS, with_lines
 from .running import Survey
 
 MAX_NAMED = 6
+TIME_TO_SERVE = "60s"
 
 Tiers = Mapping[str, Sequence[str]]
 
@@ -32,12 +33,19 @@ def managed_lines(managed: Sequence[str]) -> list[str]:
     return [f"managed: {_as_yaml(managed)} # {comment}"] if managed else []
 
 
-def with_tiers(content: bytes, tiers: Tiers, managed: Sequence[str] = ()) -> bytes:
-    """Return a `system.yml` with tiers in place of its open line. Pure."""
+def single_point_lines(tiers: Sequence[str]) -> list[str]:
+    """Return the key `single_points` as a line of YAML; nothing without any such tier."""
+    times = ", ".join(f"{_as_yaml([name])[1:-1]}: {TIME_TO_SERVE}" for name in tiers)
+    comment = "only one host, which must serve again by itself within this time"
+    return [f"single_points: {{{times}}} # {comment}"] if tiers else []
+
+
+def with_tiers(content: bytes, tiers: Tiers, further: Sequence[str] = ()) -> bytes:
+    """Return a `system.yml` with tiers and some `further` lines in place of its open line. Pure."""
     lines = [
         "units: # what the playbooks have started, by tier",
         *(f"  {line}" for line in tier_lines(tiers)),
-        *managed_lines(managed),
+        *further,
     ]
     return with_lines(content, OPEN_UNITS, lines)
 

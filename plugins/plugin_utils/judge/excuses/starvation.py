@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from ...records.judgement import Doubt, Excuse, Symptom
+from ...records.judgement import LATE_RETURN, Doubt, Excuse, Symptom
 from ...records.ledger_entry import Entry, number
 from ...records.plan_criteria import LONGEST_OUTAGE, PlannedCriterion
 from ...records.results import MachineLoad
@@ -128,6 +128,7 @@ def _late_symptoms(load: MachineLoad) -> list[Symptom]:
 
 def _by_waiting(evidence: RunEvidence, waiting: Waiting) -> Iterator[Cause]:
     yield from _of_criteria(evidence, waiting)
+    yield from _of_late_return(evidence, waiting)
     yield from _of_two_holders(evidence, waiting)
     yield from _of_steps(evidence, waiting)
     yield from _of_the_last_wait(evidence, waiting)
@@ -228,6 +229,19 @@ def _time_of_errors(evidence: RunEvidence) -> list[Period]:
     due_s = columns.intended_s[missed]
     end_s = np.fmax(columns.complete_s[missed], due_s)
     return [Period(float(due_s.min()), float(end_s.max()))]
+
+
+def _of_late_return(evidence: RunEvidence, waiting: Waiting) -> Iterator[Cause]:
+    promise = evidence.plan.serving_again
+    served = evidence.serving_again
+    if not (promise and served and served.least_s > promise.within_s):
+        return
+    period = Period(served.from_s, served.from_s + served.least_s)
+    excess_s = served.least_s - promise.within_s
+    if served.most_s is None:  # as for an outage that was cut short
+        excess_s = max(excess_s, MAX_WAITING_SHARE * period.length_s)
+    if can_explain(waiting, Miss(period, excess_s)):
+        yield Cause(_words(waiting, period), [Symptom.SLOW], Doubt.UNDECIDED, LATE_RETURN)
 
 
 def _of_two_holders(evidence: RunEvidence, waiting: Waiting) -> Iterator[Cause]:

@@ -128,6 +128,10 @@ class CellProgress:
         if cost := episode.outcome.site.cost:
             result.longest_s = cost.longest_s
             result.is_cut_short = any(outage and outage.is_cut_short for outage in (cost.during, cost.after))
+        if served := episode.outcome.site.serving_again:
+            result.is_single_point = True
+            result.longest_s = served.least_s if served.most_s is None else served.most_s
+            result.is_cut_short = False
         result.lost = max((run.outcome.site.lost for run in self.judged), default=0)
         kinds = episode.outcome.failures if self.failed else ()
         result.kinds = [kind for kind in kinds if all(run.outcome.shows(kind) for run in self.failed)]

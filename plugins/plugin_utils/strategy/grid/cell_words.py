@@ -8,9 +8,9 @@ from collections.abc import Sequence
 
 from ....module_utils.words import counted, listed
 from ...plan.promises import promises_of
-from ...records.judgement import NOT_RESTARTED, OUTAGE, TWO_HOLDERS, Doubt
+from ...records.judgement import LATE_RETURN, NOT_RESTARTED, OUTAGE, TWO_HOLDERS, Doubt
 from ...records.kind import Kind
-from ...records.outage import FaultCost, Outage, seconds_words
+from ...records.outage import FaultCost, Outage, ServingAgain, seconds_words
 from ..plan_words import plan_words
 from ..promised_faults import is_exempt
 from ..space import Space
@@ -30,10 +30,23 @@ def cell_text(shown: Episode, alike: Sequence[Episode], column: Column, space: S
     losses = _loss_words(alike)
     notes = column.notes_on(outcome)
     failures = [kind for kind in outcome.failures if not (losses and Kind.read(kind).is_loss)]
-    if failures and failures[0] != OUTAGE:  # what is down or wrong matters more than the outage
+    if failures and failures[0] not in (OUTAGE, LATE_RETURN):  # what is down or wrong matters more
         return ", ".join([_failure_words(failures[0]), *losses, *notes])
-    parts = [*_cost_words(shown, alike, column, space), *losses] or [CellState.PASSED.words]
+    costs = _cost_words(shown, alike, column, space)
+    if served := outcome.site.serving_again:
+        costs = _return_words(served, costs, shown, space)
+    parts = [*costs, *losses] or [CellState.PASSED.words]
     return ", ".join([*parts, *notes, *_tolerated(shown, space)])
+
+
+def _return_words(served: ServingAgain, costs: list[str], shown: Episode, space: Space) -> list[str]:
+    """Return the time of a single point of failure. Its outage matters only if it might have had none."""
+    takes_away = space.takes_down(shown.plan.faults[0].variant) or any(
+        space.choices[fault.variant].variant.is_promised for fault in shown.plan.faults
+    )
+    if takes_away:
+        return [served.words]
+    return [*costs, served.words] if served.least_s or served.most_s is None else costs
 
 
 def inconclusive_text(episode: Episode, space: Space) -> str:
@@ -77,6 +90,8 @@ def _tolerated(episode: Episode, space: Space) -> list[str]:
         notes.append("still stopping")
     if site.stayed_down and not site.redeployed:  # playbooks may stop a unit on purpose
         notes.append(Kind(NOT_RESTARTED).short_words)
+    if site.serving_again:
+        return notes
     if any(is_exempt(fault, space) for fault in episode.plan.faults):
         notes.append("exempt")
     elif OUTAGE not in episode.outcome.failures and was_too_long(episode, space):
@@ -130,6 +145,8 @@ def cell_detail(episode: Episode, space: Space, repeat_words: str) -> str:
         sentences.append(f"That hit {listed(unnamed)}.")
     if outcome.site.cost:
         sentences.append(f"Longest outage: {outcome.site.cost.words}.")
+    if outcome.site.serving_again and LATE_RETURN not in outcome.failures:
+        sentences.append(f"It was {outcome.site.serving_again.words}.")
     sentences += [outcome.describe(kind).headline for kind in outcome.failures] or [outcome.reason]
     if outcome.void != Doubt.CHANGED_ANSWERS:  # else that is its reason
         sentences.append(outcome.site.changed_answers)

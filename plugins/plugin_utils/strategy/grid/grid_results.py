@@ -60,7 +60,8 @@ class CellResult(BaseModel):
     hosts: Annotated[list[str], Field(max_length=MAX_CELLS)] = []
     """Those that its faults hit, in the run that it shows."""
     longest_s: Amount = 0.0
-    """The longest outage in that run."""
+    """The longest outage in that run; for a single point of failure, its time to serve again."""
+    is_single_point: bool = False
     is_cut_short: bool = False
     """Whether that outage might have lasted longer."""
     lost: Count = 0

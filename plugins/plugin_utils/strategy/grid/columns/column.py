@@ -11,9 +11,11 @@ from typing import NamedTuple
 
 from .....module_utils.services import PeerGroup
 from ....records.outage import FaultCost
+from ....records.plan_site import CALM_S
 from ...durations import needed_ms
 from ...fault_plan import DrawnFault, ExtraParameters, FaultPlan
 from ...outcome import Outcome
+from ...single_points import time_to_serve_ms
 from ...space import Space
 from ..cell_id import CellId, Row
 from ..grid_results import CellResult, Table
@@ -116,6 +118,8 @@ class Column(ABC):
         """Return the plan of a cell, whose variants must be among the choices; `stretch` makes it longer."""
         usual = self.timetable(space)
         times = usual._replace(for_ms=stretch * usual.for_ms, after_ms=stretch * usual.after_ms)
+        if within_ms := self.time_to_serve_ms(cell, space):
+            times = _single_point_timetable(cell, usual, within_ms, stretch, space)
         faults = []
         at_ms = times.before_ms
         for number, hit in enumerate(cell.hits, 1):
@@ -138,6 +142,10 @@ class Column(ABC):
             return Timetable(before_ms, space.promise.fault_ms, max(after_ms, space.promise.after_ms))
         band = pace.beyond_failover
         return Timetable(before_ms, max(MIN_FAULT_MS, (band.min_ms + band.max_ms) // 2), after_ms)
+
+    def time_to_serve_ms(self, cell: GridCell, space: Space) -> int:
+        """Return within what time a cell's hosts must serve again; 0 if they are no single point."""
+        return max((time_to_serve_ms(hit.nodes, hit.extra_parameters, space) for hit in cell.hits), default=0)
 
     def arrange(self, faults: list[DrawnFault]) -> list[DrawnFault]:
         """Return the faults of a cell at their final times; they are given one after the other."""
@@ -166,6 +174,17 @@ class Column(ABC):
     def notes_on(self, outcome: Outcome) -> list[str]:
         """Return what a cell says after its cost, each in a few words."""
         return []
+
+
+def _single_point_timetable(
+    cell: GridCell, usual: Timetable, within_ms: int, stretch: int, space: Space
+) -> Timetable:
+    """Return a short fault, as nothing can take over, and a tail that ends once the site serves again."""
+    for_ms = stretch * MIN_FAULT_MS
+    name = cell.hits[-1].variant
+    if stretch > 1 and space.choices[name].kind.crashes(space.params(name)):  # its unit was still starting
+        for_ms = max(for_ms, within_ms)
+    return Timetable(usual.before_ms, for_ms, within_ms + round(1000 * CALM_S) + MIN_AFTER_MS)
 
 
 def variant_for(part: str, space: Space) -> str:

@@ -1,0 +1,140 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Watch a single point of failure come back after a fault, and end an episode once it serves again."""
+
+from __future__ import annotations
+
+import math
+import threading
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager
+from dataclasses import replace
+
+from ...module_utils.load.early_end import NOTICE_S
+from ...module_utils.services import PeerGroup, short_name
+from ..judge.abort import Sample, combined
+from ..records.early_ends import EarlyEnds
+from ..records.plan_site import CALM_S, PlannedServingAgain
+from ..records.site_map import Return, RunMaps, SiteMap
+from ..site_map.wholeness import differences, stopped_units
+from .beside import beside
+from .decided import serves_again
+from .following import with_progress
+from .hosts import Hosts
+from .looking import Cartographer
+from .run import Run
+from .settled import AFTER_CRASH_S
+from .shortening import end_load
+from .user import User
+from .watching import Progress
+
+FIRST_LOOK_S = 0.2
+LOOK_S = 0.4
+"""The pause between two looks while something is missing."""
+CALM_LOOK_S = 1.0
+
+
+def missing_parts(
+    before: SiteMap, now: SiteMap, groups: Sequence[PeerGroup], accepted: Mapping[str, str]
+) -> Iterator[Return]:
+    """Yield each unit and port that some groups lack. Pure."""
+    for node, unit in stopped_units(now, groups):
+        yield Return(unit=unit, missing=f"{short_name(unit)} does not run on {node}")
+    for difference in differences(before, now, groups):
+        if not difference.accepted_by(accepted):
+            yield Return(unit=difference.group.unit, missing=difference.words)
+
+
+def watching_return(run: Run, hosts: Hosts, user: User, maps: RunMaps | None) -> AbstractContextManager[None]:
+    """Look at the hit hosts again and again, while the caller follows a run that promises their return."""
+
+    def watch(is_over: threading.Event) -> None:
+        if maps and run.plan.serving_again:
+            _Watcher(run, hosts, user, run.plan.serving_again, is_over).watch(maps)
+
+    return beside(watch, run.plan.serving_again is not None)
+
+
+class _Watcher:
+    """Records when the units and ports of some hosts are back.
+
+    The judge takes the rest from the history. Here, the generators' progress only decides when an episode has
+    shown enough. A crash that the hosts have repaired needs no heal, so its fault ends early too.
+    """
+
+    def __init__(
+        self, run: Run, hosts: Hosts, user: User, promise: PlannedServingAgain, is_over: threading.Event
+    ):
+        self._run = run
+        self._hosts = hosts
+        self._user = user
+        self._is_over = is_over
+        self._plan = run.plan
+        self._fault = run.plan.fault(promise.fault)
+        self._cartographer = replace(Cartographer.of_plan(run.plan, hosts), nodes=promise.nodes)
+        self._groups = [
+            replace(group, nodes=[node])
+            for group in run.plan.site.peer_groups
+            for node in promise.nodes
+            if node in group.nodes and not group.is_managed
+        ]
+        self._returned = Return()
+        self._samples: list[Sample] = []
+
+    def watch(self, maps: RunMaps) -> None:
+        """Return at the end of the load, or when the episode has got an earlier one."""
+        fault = self._fault
+        look_s = FIRST_LOOK_S + (fault.end_s if fault.kind.acts_throughout(fault.params) else fault.start_s)
+        while look_s < self._plan.duration_s and not self._is_over.wait(max(look_s - self._run.now_s(), 0)):
+            self._look(maps.before)
+            if maps.returned != self._returned:
+                maps.returned = self._returned
+                maps.write(self._run.folder)
+            if self._run.state.episode and self._has_served() and self._end():
+                return
+            look_s = self._run.now_s() + (LOOK_S if self._returned.whole_s is None else CALM_LOOK_S)
+
+    def _look(self, before: SiteMap) -> None:
+        began_s = self._run.now_s()
+        now = self._cartographer.sockets()
+        earlier = self._returned
+        if now.problems:
+            self._returned = earlier.model_copy(update={"whole_s": None})
+        elif missing := next(missing_parts(before, now, self._groups, self._plan.site.accepted), None):
+            self._returned = missing.model_copy(update={"missing_s": round(began_s, 3)})
+            self._wake(now)
+        elif earlier.whole_s is None:
+            self._returned = earlier.model_copy(update={"whole_s": round(self._run.now_s(), 3)})
+
+    def _wake(self, now: SiteMap) -> None:
+        """Start the units that only wait for a request on their sockets, as such a request would."""
+        for node, unit in stopped_units(now, self._groups):
+            if unit not in now.abandoned.get(node, ()):
+                self._hosts.by_name[node].ask_in_turn("wake_units", {"units": [unit]})
+
+    def _has_served(self) -> bool:
+        """Return whether the hosts have been whole for some time, in which the requests have succeeded."""
+        _finished, generators = Progress(self._run.folder).read(with_progress(self._plan))
+        sample = combined(generators)
+        if not self._samples or sample["t_s"] > self._samples[-1]["t_s"]:
+            self._samples.append(sample)
+        whole_s = self._returned.whole_s
+        if whole_s is None or self._run.now_s() < whole_s + CALM_S:
+            return False
+        terms = self._plan.outage
+        return serves_again(self._samples, whole_s, terms.failing, terms.slow_s, needs_outage=False)
+
+    def _end(self) -> bool:
+        """Give the episode an earlier end, unless its fault is still to end; returns whether it has."""
+        fault = self._fault
+        load_s = self._run.now_s()
+        faults_s = {}
+        if load_s < fault.end_s:
+            heal_s = float(math.ceil(load_s + NOTICE_S))
+            if not fault.kind.crashes(fault.params) or heal_s >= fault.end_s:
+                return False
+            faults_s[fault.id] = heal_s
+            load_s = heal_s + AFTER_CRASH_S
+        self._run.record_ends(EarlyEnds(faults_s=faults_s, has_settled=True))
+        end_load(self._run, self._hosts, self._user, load_s, self._is_over.is_set)
+        return True

@@ -1,0 +1,31 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Plan the promise that a single point of failure serves again in time. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ...module_utils.fault import fault_class
+from ..records.plan_criteria import LONGEST_OUTAGE
+from ..records.plan_site import CALM_S
+
+
+def planned_serving_again(plan: Mapping[str, Any], single_points: Mapping[str, float]) -> dict[str, Any]:
+    """Return the promise about the fault of a plan that ends last; empty if it cannot be judged.
+
+    A plan that limits the outage itself expects another host to take over.
+    """
+    last = max(plan["faults"], key=lambda fault: fault["end_s"], default=None)
+    if last is None or not (last["nodes"] or last.get("power")) or "site" not in plan:
+        return {}
+    nodes = [node for node in last["targets"] if node in single_points]
+    if not nodes or any(criterion["name"] == LONGEST_OUTAGE for criterion in plan["criteria"]):
+        return {}
+    within_s = max(single_points[node] for node in nodes)
+    is_aimed_later = "where" in last or "when" in last or "until" in last
+    may_stay_down = fault_class(last["type"]).damage_may_last(last["params"])
+    if is_aimed_later or may_stay_down or plan["duration_s"] < last["end_s"] + within_s + CALM_S:
+        return {}
+    return {"fault": last["id"], "nodes": nodes, "within_s": within_s}
