@@ -14,6 +14,7 @@ from typing import Any
 from ansible.utils.color import ANSIBLE_COLOR
 from ansible.utils.display import Display
 
+from ..module_utils.containers.deployed_disks import DeployedDisks
 from ..module_utils.linux.files import write_json
 from ..plugin_utils.ansible_adapter.download_prompt import ask_yes_or_no
 from ..plugin_utils.ansible_adapter.main_process import is_attended
@@ -46,6 +47,7 @@ class ActionModule(TwinAction):
         earlier = unfinished.Unfinished.read(self.paths.home)
         standing_in = standing_in_of(self.lab, self.paths, self.variables)
         standing_in.set_up(deployment.inputs.inventory)
+        DeployedDisks(self.paths, deployment.lab_addresses).keep_blank()
         with self._output() as show:
             if earlier:  # Ansible would hold back a warning of its own until this task has ended
                 show(f"warning   {unfinished.warning_before(earlier)}")

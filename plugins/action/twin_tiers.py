@@ -27,7 +27,12 @@ from ..plugin_utils.twin.load_search import find_loads
 from ..plugin_utils.twin.open_line import OPEN_LOAD, OPEN_UNITS, has_line, replace_content, with_lines
 from ..plugin_utils.twin.running import Survey, survey_hosts, wake_units
 from ..plugin_utils.twin.standing_in import standing_in_of
-from ..plugin_utils.twin.tier_proposal import propose_managed, propose_single_points, propose_tiers, with_managed
+from ..plugin_utils.twin.tier_proposal import (
+    propose_managed,
+    propose_single_points,
+    propose_tiers,
+    with_managed,
+)
 
 WATCH_S = 3.0
 """Long enough for a balancer's health check."""

@@ -14,6 +14,10 @@ FAILOVER, RESTART = "failover", "restart"
 ACTS, BEFORE_POWER_CUT, BEFORE_RESTART = "acts", "before a power cut", "before a restart"
 ROUND, BOOTS, ISOLATES, COLD = "round", "boots", "isolates", "cold"
 REDEPLOYS = "redeploys"
+JOBS = "jobs"
+CERTIFICATES = "certificates"
+REPLACEMENT = "replacement"
+REHEARSALS = (JOBS, CERTIFICATES, REPLACEMENT)
 CRASHES = "crashes"
 PAUSES = "pauses"
 FROM_PEERS = "from peers"
@@ -96,6 +100,7 @@ class Cell(Variant):
       A grid begins with the variants that have `BOOTS`, `CRASHES` or `PAUSES`.
       One that cuts a host `FROM_PEERS` has a cell only for the units whose hosts are connected to each other.
       One that `REDEPLOYS` runs the playbooks of a twin, alone and after other faults.
+      The controller carries out the `REHEARSALS`, which take as long as they need.
       One that acts `AT_A_CALL` has a row for each call that has occurred under the one that `LISTS_CALLS`.
     """
 

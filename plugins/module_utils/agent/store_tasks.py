@@ -9,7 +9,7 @@ from typing import Any
 from ..load.hidden_parts import with_hidden_parts
 from ..paths import run_dir
 from ..stores import places, reading_back
-from ..stores.connection import MissingDriver, Store
+from ..stores.connection import MissingDriver, Store, error_words
 from .lock import require_unlocked
 
 
@@ -34,6 +34,20 @@ def read_back(check: bool, run: str, store: Store, generators: list[str], wait_s
     except (OSError, ValueError):
         return {"error": "the history of its load cannot be read"}
     return reading_back.read_back(with_hidden_parts(store), acknowledged, wait_s)
+
+
+def ask_server(check: bool, run: str, store: Store, generators: list[str], address: str) -> dict[str, Any]:
+    """Ask one server of a store whether it takes a write, and has the first one of a run."""
+    require_unlocked()
+    store = with_hidden_parts(store)
+    port = dict(store["hosts"]).get(address, store["hosts"][0][1])  # a balancer often has its servers' port
+    try:
+        acknowledged = reading_back.acknowledged_values(run_dir(run), generators)
+        read = reading_back.read_once({**store, "hosts": [[address, port]]}, acknowledged)
+    except Exception as error:  # each driver has its own
+        return {"error": error_words(error)}
+    first = min(acknowledged, key=lambda value: int(value.rpartition("-")[2]), default=None)
+    return {"has_first": first in read.values}
 
 
 def remove_places(check: bool) -> dict[str, Any]:

@@ -31,6 +31,7 @@ from . import format_1, lock, monitoring, records, resetting, staging
 from . import heal as healing
 from . import preflight as checks
 from .ad_hoc import fault, ledger
+from .certificate_files import find_certificates, replace_certificates
 from .checking import acknowledged, ask_checks
 from .claim import NodeBusy, claimed
 from .comeback import TOO_LATE_S, Comeback, Server, time_for_step_s, wake_once
@@ -39,14 +40,16 @@ from .enrolment import NotEnrolled, attached_with, require, require_own_host
 from .exits import record_exits
 from .fingerprint import fingerprint
 from .install import install
+from .job_tasks import job_state, list_jobs, restart_unit, start_job, stop_job
 from .ledger import AFTER_LOAD, ASKED_AGAIN
 from .page_samples import sample_pages
 from .port_probes import probe_ports, served_names
 from .problems import TaskFailed
 from .recover import ledger_of, read_program
+from .served_certificates import served_certificates
 from .site_tasks import addresses, after_boot, describe, look, start_site, survey, try_load, wake_units
 from .states import holds
-from .store_tasks import create_place, read_back, remove_places
+from .store_tasks import ask_server, create_place, read_back, remove_places
 from .unit import start_unit
 
 Answer = dict[str, Any]
@@ -418,6 +421,10 @@ OF_A_TWIN = (
     sample_pages,
     served_names,
 )
+OF_A_REHEARSAL = (
+    list_jobs, start_job, job_state, stop_job, find_certificates, replace_certificates, served_certificates,
+    restart_unit, ask_server,
+)  # fmt: skip
 OF_A_RUN = (
     keep_variables, preflight, update, stage, arm, progress, end_load, ask_state, acknowledged, ask_checks,
     recovery_steps, collect, fetch, collected, create_place, read_back, remove_places,
@@ -427,6 +434,7 @@ TASKS: dict[str, Callable[..., Answer]] = {
     for task in (
         *OF_A_CAMPAIGN,
         *OF_A_TWIN,
+        *OF_A_REHEARSAL,
         *OF_A_RUN,
         *AD_HOC,
         heal,

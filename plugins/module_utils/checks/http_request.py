@@ -154,7 +154,11 @@ def _family_of(host: str) -> Optional[socket.AddressFamily]:
 
 def _new_answer(request: Request, keeps_connection: bool = False) -> HttpAnswer:
     wanted = request.get("contains", "").encode()
-    return Greeting(wanted) if request.get("greeting") else HttpAnswer(request["method"], wanted, keeps_connection)
+    return (
+        Greeting(wanted)
+        if request.get("greeting")
+        else HttpAnswer(request["method"], wanted, keeps_connection)
+    )
 
 
 def _judge(request: Request, answer: HttpAnswer, look: Optional[Look]) -> str:

@@ -17,7 +17,8 @@ from typing import Optional
 from ..lab.command import LabError, run
 from ..lab.paths import NodePaths
 from ..lab.root_files import is_plain
-from ..paths import AGENT, ENROLMENT, RUNS
+from ..lab.site_node import NETWORK_UNIT
+from ..paths import AGENT, ENROLMENT, RUNS, STATE
 from . import image_layers
 from .changed_files import copy_attributes, find_changes
 
@@ -26,6 +27,9 @@ STAYING = (AGENT.parent, RUNS, ENROLMENT.with_name("lock.json"))
 
 The record of the deployment and the undo journal describe the disk, so they go back with it.
 """
+STAYING_ON_NEW_DISK = (AGENT.parent, STATE, ENROLMENT.parent, Path("/", NETWORK_UNIT))
+"""What a new disk takes over from the old one: all that makes the host part of its lab and of its run."""
+BLANK = "blank"
 APT_CACHE = Path("var/cache/apt/pkgcache.bin")
 """A quarter of a small server's copy; apt rebuilds it in a moment from the `srcpkgcache.bin` beside it."""
 # A command that outlived a killed testbed would disturb the next one.
@@ -49,6 +53,8 @@ class DeployedDisk:
         self._paths = paths
         self._copy = paths.home / "deployed"
         self._stores = paths.home / "deployed-stores"
+        self._blank = paths.home / BLANK
+        self._unused = paths.home / "unused"
         self._mark = paths.home / "restoring"
         self._restored = paths.home / "restored"
         self._scratch = paths.home / "scratch"
@@ -71,6 +77,39 @@ class DeployedDisk:
         if is_plain(self._scratch, APT_CACHE):
             _remove(self._scratch / APT_CACHE)
         self._scratch.rename(self._copy)
+
+    def note_unused(self) -> None:
+        """Record that the node is new, and that no playbook has run on it."""
+        self._unused.touch()
+
+    def is_unused(self) -> bool:
+        """Return whether `keep_blank` is still to come."""
+        return self._unused.exists()
+
+    def keep_blank(self) -> None:
+        """Copy the files of a node just before its first playbook; raises LabError or OSError."""
+        self._drop(self._blank)
+        _copy(self._paths.upper, self._scratch)
+        self._scratch.rename(self._blank)
+        self._unused.unlink()
+
+    def has_blank(self) -> bool:
+        """Return whether the node can get a new disk. Releases up to 0.31 kept no copy for that."""
+        return self._blank.is_dir()
+
+    def make_blank(self) -> None:
+        """Undo all that the playbooks did to a node, whose root is not mounted; raises LabError or OSError.
+
+        If this is cut short, the node returns to its deployed state instead.
+        """
+        self.mark()
+        self.forget_restore()
+        _remove(self._paths.stores, self._paths.work)
+        self._paths.work.mkdir()
+        _restore(
+            self._blank, self._paths.upper, None, [path.relative_to("/") for path in STAYING_ON_NEW_DISK]
+        )
+        self._mark.unlink()
 
     def _keep_stores(self) -> None:
         """Copy the stores with a link in the place of each layer. Only a new layer is copied."""
@@ -99,7 +138,8 @@ class DeployedDisk:
         common = os.path.commonpath([self._copy.resolve(), other.home.resolve()])
         on_one_mount = ["unshare", "--mount", "sh", "-ec", 'mount --bind "$0" "$0"; exec "$@"', common]
         of_containers = [self._paths.layers, self._stores] if self._stores.exists() else []
-        for folder in (*of_containers, self._copy):
+        blank = [self._blank] if self.has_blank() else []
+        for folder in (*of_containers, *blank, self._copy):
             try:
                 _copy(folder, target._scratch, "--link", within=on_one_mount)
             except LabError:  # they lie on different file systems

@@ -54,6 +54,14 @@ class DeployedDisks:
             _on_each(self._with_observers, lambda node: DeployedDisk(node.paths).keep())
         TwinState(self._lab.paths.home).keep_seal()
 
+    def keep_blank(self) -> None:
+        """Copy the disks of the hosts on which no playbook has run yet; raises LabError or OSError."""
+        unused = [node for node in self._nodes if DeployedDisk(node.paths).is_unused()]
+        groups = [group for node in unused if (group := node.v2_group())]
+        if groups:
+            with locked(self._lab.paths), frozen(groups):
+                _on_each(unused, lambda node: DeployedDisk(node.paths).keep_blank())
+
     def thaw(self) -> None:
         """Let hosts go on that a kill has left frozen."""
         with locked(self._lab.paths):

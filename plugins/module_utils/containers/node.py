@@ -87,6 +87,8 @@ class Node:
         for suffix, mode in (("", 0o600), (".pub", 0o644)):
             text = host_key.with_name(host_key.name + suffix).read_text(encoding="utf-8")
             write_below(self.paths.root, f"etc/ssh/ssh_host_ed25519_key{suffix}", text, mode)
+        if spec.site and not spec.site.is_observer:
+            DeployedDisk(self.paths).note_unused()
         self._record(spec)
         if self.has_disk():  # the node's identity must survive a power cut
             run(["sync", "--file-system", str(self.paths.disk)])
@@ -134,6 +136,12 @@ class Node:
                     str(self.paths.root),
                 ]
             )
+
+    def replace_disk(self, images: Sequence[str]) -> None:
+        """Give a node that is off its disk from before the first playbook; raises LabError or OSError."""
+        self._unmount_root()
+        DeployedDisk(self.paths).make_blank()
+        self.mount(images)
 
     def _site(self) -> Optional[SiteNode]:
         site = (self.made_from() or {}).get("site")

@@ -11,7 +11,17 @@ from typing import Any, ClassVar, Optional
 
 from ..cluster_view import ClusterView
 from ..fault import NETWORK, UNIT, Context, Row, Targets
-from ..fault_variant import RARELY, REDEPLOYS, SOMETIMES, Cell, Variant
+from ..fault_variant import (
+    CERTIFICATES,
+    JOBS,
+    RARELY,
+    REDEPLOYS,
+    REHEARSALS,
+    REPLACEMENT,
+    SOMETIMES,
+    Cell,
+    Variant,
+)
 from ..mistake import Mistake
 from ..values import Parameter, flag, name, not_among
 from . import _action_commands as commands
@@ -22,6 +32,36 @@ from .process import ProcessFault
 TRAITS = ("stops_node", "changes_members", "rolling")
 REDEPLOY = "redeploy"
 """The action that runs the playbooks which have deployed the system. A twin has it by default."""
+
+
+REHEARSING = {kind: f"rehearse_{kind}" for kind in REHEARSALS}
+"""The actions that a twin in containers has besides those of `system.yml`."""
+
+
+_HAPPENED = {
+    JOBS: "the scheduled jobs ran",
+    CERTIFICATES: "the certificates were due",
+    REPLACEMENT: "{nodes} {were} replaced",
+}
+
+
+def is_of_controller(action: Mapping[str, Any]) -> bool:
+    """Return whether an action, or a fault of it, runs on the controller and takes as long as it needs."""
+    return "playbook" in action or "rehearsal" in action
+
+
+def _rehearsal(kind: str, name: str, words: str, title: str, meaning: str, **further: Any) -> Cell:
+    def needs(cluster: ClusterView, _node: str) -> str:
+        declared = (actions.get(REHEARSING[kind], {}) for actions in cluster.actions.values())
+        return "" if any("rehearsal" in action for action in declared) else "only a twin rehearses this"
+
+    return Cell(
+        name, words, [{"name": REHEARSING[kind]}], shortest_s=30, hidden_by=[UNIT, NETWORK], needs=needs,
+        title=title, meaning=meaning, place=40 + REHEARSALS.index(kind), part=[kind], **further,
+    )  # fmt: skip
+
+
+_ON_ALL_HOSTS: Mapping[str, Any] = {"count": lambda members: members, "aim": lambda _nodes, _others: {}}
 
 
 def _why_not_in_grid(cluster: ClusterView, _node: str) -> str:
@@ -52,8 +92,20 @@ class Action(WithHelper):
     cells: ClassVar[Sequence[Cell]] = (
         Cell(
             "redeployed", "the playbooks run again", [{"name": REDEPLOY}], shortest_s=30,
-            hidden_by=[UNIT, NETWORK], count=lambda members: members, aim=lambda _nodes, _others: {},
-            needs=_why_not_in_grid, is_promised=True, place=3, part=[REDEPLOYS],
+            hidden_by=[UNIT, NETWORK], needs=_why_not_in_grid, is_promised=True, place=3, part=[REDEPLOYS],
+            **_ON_ALL_HOSTS,
+        ),
+        _rehearsal(
+            JOBS, "scheduled-jobs", "the scheduled jobs run", "scheduled jobs",
+            "each timer and cron job runs once, and the logs are rotated", is_promised=True, **_ON_ALL_HOSTS,
+        ),
+        _rehearsal(
+            CERTIFICATES, "certificates-renewed", "each certificate is due", "certificates renewed",
+            "each certificate is made due, and the site's own jobs must renew it", **_ON_ALL_HOSTS,
+        ),
+        _rehearsal(
+            REPLACEMENT, "replaced", "{nodes} replaced", "replaced",
+            "the host gets an empty disk, the playbooks run, and any backup is restored",
         ),
     )  # fmt: skip
     survives_reboot: ClassVar[bool] = True
@@ -76,7 +128,7 @@ class Action(WithHelper):
         """Return one variant for each action of the system. A playbook is never drawn."""
         servers = list(cluster.endpoints(system))
         actions = cluster.actions.get(system, {})
-        return [_variant(key, each, servers) for key, each in actions.items() if "playbook" not in each]
+        return [_variant(key, each, servers) for key, each in actions.items() if not is_of_controller(each)]
 
     @staticmethod
     def resolve(params: dict[str, Any], cluster: ClusterView, system: str = "") -> dict[str, Any]:
@@ -91,6 +143,8 @@ class Action(WithHelper):
             return {**params, "of": owners[params["name"]], "playbook": title}
         if params.get("twice"):
             raise Mistake("twice", given=f"for the command {params['name']}", allowed="only for a playbook")
+        if "rehearsal" in declared:
+            return {**params, "of": owners[params["name"]], "rehearsal": declared["rehearsal"]}
         return {**params, "of": owners[params["name"]], **{key: True for key in TRAITS if declared[key]}}
 
     @staticmethod
@@ -116,12 +170,12 @@ class Action(WithHelper):
     @classmethod
     def needs_reset(cls, params: Mapping[str, Any]) -> bool:
         """Return whether the action changes members, or is a playbook, which may change anything."""
-        return "changes_members" in params or "playbook" in params
+        return "changes_members" in params or is_of_controller(params)
 
     @staticmethod
     def acts_throughout(params: Mapping[str, Any]) -> bool:
         """Return whether the action is a command: nothing is healed at the end of a playbook."""
-        return "playbook" not in params
+        return not is_of_controller(params)
 
     @staticmethod
     def excuses_exit(program: Mapping[str, Any], unit: str) -> bool:
@@ -138,6 +192,8 @@ class Action(WithHelper):
         """Describe the action for the report."""
         if "playbook" in params:
             return f"the playbook {params['playbook']} ran"
+        if "rehearsal" in params:
+            return _HAPPENED[params["rehearsal"]].format(nodes=nodes, were=were)
         return f"the action {params['name']} ran on {nodes}"
 
     @staticmethod
@@ -146,8 +202,9 @@ class Action(WithHelper):
         cluster = targets.cluster
         system = Action.resolve(params, cluster, params.get("of", ""))["of"]
         declared, members = cluster.actions[system][params["name"]], cluster.members(system)
-        if "playbook" in declared:
-            raise Mistake("name", given=f"{params['name']}, a playbook", allowed="only in a scenario")
+        if is_of_controller(declared):
+            what = "a playbook" if "playbook" in declared else "a rehearsal"
+            raise Mistake("name", given=f"{params['name']}, {what}", allowed="only in a scenario")
         for node in (node for node in targets.chosen if node not in members):
             raise not_among("nodes", node, members, f", the nodes of {system}")
         for node in targets.chosen:

@@ -20,7 +20,7 @@ from ansible.plugins.loader import become_loader, connection_loader
 from ...module_utils.paths import AGENT
 from ...module_utils.remote_shell import PYTHON
 from ..engine.contained import ContainedHost
-from ..engine.hosts import Host, Hosts, Settings
+from ..engine.hosts import Host, Hosts, Rehearsing, Settings
 from ..engine.logins import Logins
 from ..engine.session import GREET
 from ..engine.session_host import SessionHost
@@ -66,6 +66,7 @@ def connected(
             UsersTests(launcher, loaded.systems),
             partial(_deployed_map, task_vars),
             stood_in=partial(stood_in_for, task_vars),
+            rehearse=partial(_rehearse, task_vars),
         )
     finally:
         for host in hosts.values():
@@ -78,6 +79,14 @@ def _deployed_map(variables: Mapping[str, Any]) -> SiteMap | None:
         return None
     state = DeployedState.read(lab_of(variables["testbed_id"], variables).home)
     return state.site_map if state else None
+
+
+def _rehearse(variables: Mapping[str, Any], rehearsing: Rehearsing) -> None:
+    from ..twin.rehearsals.rehearsing import rehearse  # slow imports, only needed here
+    from ..twin.standing_in import standing_in_of
+
+    paths = lab_of(variables["testbed_id"], variables)
+    rehearse(rehearsing, standing_in_of(loaded_cluster().require_twin(variables), paths, variables))
 
 
 def stood_in_for(variables: Mapping[str, Any]) -> list[StoodIn]:

@@ -249,6 +249,8 @@ def legend(grid: GridResults) -> Iterator[str]:
         parts.append(f"{once} failed once (✗?)")
     if inconclusive := counts[CellState.INCONCLUSIVE]:
         parts.append(f"{inconclusive} inconclusive")
+    if unchecked := counts[CellState.NOT_CHECKED]:
+        parts.append(f"{unchecked} not fully checked")
     if untried := grid.untried:
         minutes = math.ceil(sum(cell.takes_s for cell in untried) / 60)
         parts.append(f"{len(untried)} not tried ({NOT_TRIED}), which would take one lab about {minutes} min")
@@ -256,6 +258,9 @@ def legend(grid: GridResults) -> Iterator[str]:
     inconclusive_cells = [cell for cell in grid.cells if cell.state == CellState.INCONCLUSIVE]
     for cell in inconclusive_cells[:SHOWN_CELLS]:
         yield f"Inconclusive: {cell_name(cell.id)}: {cell.detail}"
+    for cell in grid.cells:
+        yield from (f"{cell_name(cell.id)}: {note}" for note in cell.notes)
+    yield from grid.offers
     if grid.gap:
         yield grid.gap
     yield from change_lines(grid.cells)

@@ -37,9 +37,14 @@ def pass_sentence(summary: Summary) -> str:
     cells = summary.grid.possible
     which = "" if summary.selection.is_whole else " of the selected"
     passed = sum(cell.state == CellState.PASSED for cell in cells)
-    if passed < len(cells):
-        return f"{passed}{which} cells passed, and the failures of {len(cells) - passed} are accepted."
-    return f"All {passed}{which} cells passed."
+    unchecked = sum(cell.state == CellState.NOT_CHECKED for cell in cells)
+    accepted = len(cells) - passed - unchecked
+    sentence = f"{passed}{which} cells passed"
+    if unchecked:
+        sentence += f", {unchecked} could not be fully checked"
+    if accepted:
+        sentence += f", and the failures of {accepted} are accepted"
+    return f"All {sentence}." if passed == len(cells) else f"{sentence}."
 
 
 def too_little_sentence(summary: Summary) -> str:

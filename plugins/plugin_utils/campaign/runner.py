@@ -19,7 +19,7 @@ from ..strategy.drawable import leave_out
 from ..strategy.durations import sample_plan
 from ..strategy.episode_scenario import scenario_of
 from ..strategy.outcome import Outcome
-from ..strategy.redeploying import redeploys
+from ..strategy.redeploying import runs_playbooks
 from ..strategy.trial import Episode
 from . import journal, resuming, words
 from .certificates import open_hangs
@@ -192,7 +192,7 @@ class Runner(ABC, Generic[OwnCampaign]):
             episode.options,
             plant=may_plant and is_due_to_plant,
             chain=campaign.chain_length(episode),
-            runs_playbooks=any(map(redeploys, variants)),
+            runs_playbooks=any(map(runs_playbooks, variants)),
             only_boots=episode.trial.purpose == "boot",
             site_map=campaign.space.services.site_map,
         )

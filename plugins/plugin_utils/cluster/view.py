@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.cluster_view import ClusterView
+from ...module_utils.fault_variant import CERTIFICATES, REHEARSALS
 from ...module_utils.lab.paths import LabPaths
 from ...module_utils.mistake import Mistake
 from ..inputs.validation import InputError
@@ -66,6 +67,10 @@ def cluster_view(
     restores = bool(first.get("testbed_restores"))
     site = twin or terms
     deployed_by = twin.site.twin.playbooks if twin else []
+    rehearsals = []
+    if twin and restores and all(hostvars[name]["testbed_provider"] == "container" for name in nodes):
+        has_authority = twin.site.twin.stand_ins.certificates
+        rehearsals = [kind for kind in REHEARSALS if kind != CERTIFICATES or has_authority]
     return ClusterView(
         testbed_id=str(first["testbed_id"]),
         nodes={name: str(hostvars[name]["testbed_address"]) for name in nodes},
@@ -123,7 +128,7 @@ def cluster_view(
         volatile=[system for system, each in descriptions.items() if not each.durable],
         with_recovery_step=[system for system, each in descriptions.items() if each.recovery_step],
         actions={
-            system: PlacedCommands(description, members[system], node_groups).actions(deployed_by)
+            system: PlacedCommands(description, members[system], node_groups).actions(deployed_by, rehearsals)
             for system, description in descriptions.items()
         },
         own_disks=[name for name in nodes if _has_own_disk(name, hostvars[name])],

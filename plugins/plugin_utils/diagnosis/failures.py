@@ -30,6 +30,7 @@ from .down_unit import DownUnit, end_words, never_came_back, stayed_down
 from .failed_requests import requests_in
 from .lasting import was_down_throughout
 from .outages import EDGE_S, diagnose_outage, hit_configuration
+from .rehearsals import diagnose_rehearsal
 from .remedies import REMEDIES, packages
 from .scene import Scene
 
@@ -46,6 +47,9 @@ def diagnose(scene: Scene, kinds: Iterable[str]) -> dict[str, Diagnosis]:
 
 
 def _of_failure(scene: Scene, kind: str, judgement: Judgement) -> Diagnosis | None:
+    rehearsal = scene.results.rehearsal
+    if rehearsal and (diagnosis := diagnose_rehearsal(scene, rehearsal, kind)):
+        return diagnosis
     if kind in (SERVER_DOWN, NOT_RESTARTED, SERVER_CRASHED):
         return _of_server(scene, kind, judgement)
     if kind in (OUTAGE, LOAD_FAILS):

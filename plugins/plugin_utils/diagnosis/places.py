@@ -115,7 +115,7 @@ def of_word(scene: Scene, node: str, words: Sequence[str], suspects: Sequence[st
     having = [one for one in _on(scene, node, "wrote") if one.name in word_in and one.name != "/etc/hosts"]
     having.sort(key=lambda one: not any(_configures(one, unit) for unit in units))
     having.sort(key=lambda one: not any(_configures(one, unit) for unit in suspects))
-    return first_few(f"{_line(one)}, which has {word_in[one.name]}" for one in having)
+    return first_few(f"{origin_line(one)}, which has {word_in[one.name]}" for one in having)
 
 
 def of_folder(scene: Scene, node: str, folder: str) -> list[str]:
@@ -150,9 +150,10 @@ def _configures(origin: Origin, unit: str) -> bool:
 
 
 def _lines(origins: Iterable[Origin]) -> list[str]:
-    return first_few(map(_line, origins))
+    return first_few(map(origin_line, origins))
 
 
-def _line(origin: Origin) -> str:
+def origin_line(origin: Origin) -> str:
+    """Return what a task has done, with its place and its template."""
     line = f"{origin.place} {VERB_WORDS.get(origin.verb, origin.verb)} {origin.name}"
     return f"{line} from {origin.source}" if origin.source else line

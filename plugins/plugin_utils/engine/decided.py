@@ -46,7 +46,7 @@ def allowed_outage_s(plan: Plan) -> float | None:
     has_only_urls = bool(plan.load) and all(part.request for part in plan.load)
     if not (plan.faults and has_only_urls) or plan.has_checks or plan.outage.failing >= CLEARLY_FAILING:
         return None
-    if plan.checks.verify.paths or any(fault.power or fault.playbook for fault in plan.faults):
+    if plan.checks.verify.paths or any(fault.power or fault.is_of_controller for fault in plan.faults):
         return None
     return next(
         (one.threshold for one in plan.criteria if one.name == LONGEST_OUTAGE and not one.query), None

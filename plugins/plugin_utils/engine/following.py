@@ -64,7 +64,7 @@ def follow(run: Run, host: Host, names: Sequence[str], provider: Provider, user:
 def _follow(run: Run, host: Host, names: Sequence[str], provider: Provider, user: User) -> Answer:
     plan, leads = run.plan, host.name == names[0]
     every_s = max(LINE_EVERY_S, plan.duration_s / 5) if user.quiet else LINE_EVERY_S
-    if plan.playbooks:  # the duration is only a limit
+    if plan.controller_faults:  # the duration is only a limit
         every_s = min(every_s, PLAYBOOK_LINE_EVERY_S)
     progress, watch = Progress(run.folder), Watch(plan, every_s, user.output, user.terminal_size)
     cpu = HypervisorCpu(run.folder, plan.testbed_id) if leads and provider.runs_machines_here else None

@@ -13,6 +13,8 @@ from pathlib import Path
 from typing import Any, Protocol
 
 from ..records.plan import Plan
+from ..records.plan_faults import PlannedFault, PlannedPlaybook
+from ..records.playbook_runs import PlaybookRun
 from ..records.site_map import SiteMap
 from ..records.stood_in import StoodIn
 from ..records.verifications import Suite
@@ -130,6 +132,17 @@ class Provider(Protocol):
 
 
 @dataclass(frozen=True)
+class Rehearsing:
+    """One rehearsal in a run. `play` runs and records a playbook under a name, for at most some seconds."""
+
+    run: Run
+    hosts: Hosts
+    fault: PlannedFault
+    must_stop: Callable[[], bool]
+    play: Callable[[str, PlannedPlaybook, float], PlaybookRun]
+
+
+@dataclass(frozen=True)
 class Hosts:
     """All hosts of a cluster, by name."""
 
@@ -145,6 +158,8 @@ class Hosts:
     """The baselines of other sites, by what was deployed."""
     stood_in: Callable[[], list[StoodIn]] = list
     """Returns what a twin has stood in for."""
+    rehearse: Callable[[Rehearsing], None] | None = None
+    """Carries out a rehearsal in a twin, and writes its record."""
 
     def each(
         self, step: Callable[[Run, Host], Answer], run: Run, names: Iterable[str] | None = None

@@ -50,7 +50,7 @@ class Axis:
     def spans_s(self) -> list[tuple[float, float]]:
         """Start and end of each column."""
         shown_s = self.plan.duration_s
-        if self.plan.playbooks:  # the duration is only a limit
+        if self.plan.controller_faults:  # the duration is only a limit
             shown_s = min(shown_s, 60 * (max(self.now_s, 0.0) // 60 + 1))
         column_s = shown_s / self.width
         return [(i * column_s, (i + 1) * column_s) for i in range(self.width)]

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Run the playbooks of a plan beside its load. Unlike all other faults, these run on the controller."""
+"""Run the playbooks and the rehearsal of a plan beside its load. Only these faults run on the controller."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..records import playbook_runs
 from ..records.early_ends import EarlyEnds
-from ..records.plan_faults import PlannedFault, PlannedPlaybook
+from ..records.plan_faults import PlannedFault, PlannedPlaybook, PlannedStep
 from ..records.playbook_runs import PlaybookRun, RunTask
 from ..records.run_records import write_json
 from ..records.run_state import Refused
 from ..users_ansible.outcome import Playbook, PlaybookOutcome, PlaybookRunner
-from .hosts import Hosts
+from .hosts import Hosts, Rehearsing
 from .run import Run
 from .shortening import end_load
 from .user import User
@@ -39,6 +39,11 @@ def admit_playbooks(run: Run, hosts: Hosts) -> bool:
         problem = hosts.playbooks.problem(_playbook(planned)) if hosts.playbooks else "no Ansible can run it"
         if problem:
             problems.append(f"system.yml: actions.{fault.params.get('name')}: {problem}")
+    for rehearsal in (fault.rehearsal for fault in run.plan.faults if fault.rehearsal):
+        for name, step in rehearsal:
+            if isinstance(step, PlannedStep) and step.playbook and hosts.playbooks:
+                problem = hosts.playbooks.problem(_playbook(step.playbook))
+                problems += [f"system.yml: rehearse: {name}: {problem}"] if problem else []
     if problems:
         with run.editing() as state:
             state.refused = Refused(reasons=problems, status=int(ExitStatus.BAD_INPUT))
@@ -48,7 +53,7 @@ def admit_playbooks(run: Run, hosts: Hosts) -> bool:
 @contextlib.contextmanager
 def playing(run: Run, hosts: Hosts, user: User) -> Iterator[None]:
     """Run the plan's playbooks at their times while the caller follows the run. None outlasts this block."""
-    if not (run.plan.playbooks and hosts.playbooks):
+    if not (run.plan.controller_faults and hosts.playbooks):
         yield
         return
     player = _Player(run, hosts, hosts.playbooks, user)
@@ -89,13 +94,19 @@ class _Player:
         run = self._run
         tail_s = run.plan.duration_s - max(fault.end_s for fault in run.plan.faults)
         has_failed = False
-        for fault, planned in run.plan.playbooks:
+        for fault in run.plan.controller_faults:
             if has_failed:
                 self._record_end(fault, run.now_s())
                 continue
             if self.is_over.wait(max(fault.start_s - run.now_s(), 0.0)) or self._user.interrupted():
                 return
-            has_failed = not self._play(fault, planned)
+            if fault.playbook:
+                limit_s = fault.end_s - run.now_s()
+                record = self._play(fault.id, fault.playbook, limit_s, bool(fault.params.get("twice")))
+                has_failed = record.status != "succeeded"
+            elif self._hosts.rehearse:
+                self._hosts.rehearse(Rehearsing(run, self._hosts, fault, self._must_kill, self._play))
+            self._record_end(fault, round(run.now_s(), 3))
         if not self._must_stop():
             end_s = max(fault.end_s for fault in run.plan.faults) + tail_s
             end_load(run, self._hosts, self._user, end_s, self._is_stopped)
@@ -110,25 +121,25 @@ class _Player:
     def _is_stopped(self) -> bool:
         return self._user.interrupted() or self._run.state.ends_early
 
-    def _play(self, fault: PlannedFault, planned: PlannedPlaybook) -> bool:
-        """Run and record one playbook; returns whether it has succeeded."""
+    def _play(self, name: str, planned: PlannedPlaybook, limit_s: float, twice: bool = False) -> PlaybookRun:
+        """Run one playbook, and record it under a name."""
         run = self._run
-        record = PlaybookRun(fault=fault.id, status="running", from_s=round(run.now_s(), 3))
+        record = PlaybookRun(fault=name, status="running", from_s=round(run.now_s(), 3))
+        end_s = record.from_s + limit_s
         self._write(record)
-        self._play_once(fault, planned, record)
-        if fault.params.get("twice") and record.status == "succeeded":
+        self._play_once(planned, end_s, record)
+        if twice and record.status == "succeeded":
             record.again_s = round(run.now_s(), 3)
             if record.having("changed"):
-                self._play_once(fault, planned, record)
+                self._play_once(planned, end_s, record)
         record.to_s = round(run.now_s(), 3)
         self._write(record)
-        self._record_end(fault, record.to_s)
-        return record.status == "succeeded"
+        return record
 
-    def _play_once(self, fault: PlannedFault, planned: PlannedPlaybook, record: PlaybookRun) -> None:
+    def _play_once(self, planned: PlannedPlaybook, end_s: float, record: PlaybookRun) -> None:
         run = self._run
         output = deque[str](maxlen=SHOWN_LINES)
-        limit_s = max(fault.end_s - run.now_s(), MIN_LIMIT_S)
+        limit_s = max(end_s - run.now_s(), MIN_LIMIT_S)
         earlier_cpu_s = _children_cpu_s()
         outcome = self._runner.run(_playbook(planned), limit_s, self._must_kill, output.append)
         record.cpu_s = round(record.cpu_s + _children_cpu_s() - earlier_cpu_s, 3)

@@ -25,8 +25,8 @@ def when_words(plan: Plan, now_s: float) -> str:
     """Return the elapsed and the remaining time, or the time until the start."""
     if now_s < 0:
         return f"starts in {-now_s:.0f} s on all nodes at once"
-    if any(now_s < fault.end_s for fault, _playbook in plan.playbooks):
-        return f"{now_s:3.0f} s, until the playbook ends"
+    if running := next((fault for fault in plan.controller_faults if now_s < fault.end_s), None):
+        return f"{now_s:3.0f} s, until the {'playbook' if running.playbook else 'rehearsal'} ends"
     return f"{min(now_s, plan.duration_s):3.0f} s, {max(plan.duration_s - now_s, 0):.0f} s left"
 
 
@@ -55,7 +55,7 @@ def end_words(plan: Plan, now_s: float) -> str:
 def _how_long(fault: PlannedFault, now_s: float) -> str:
     """Return a fault's time left; if it waits for a state, only its nodes know whether it has started."""
     left = f"{fault.end_s - now_s:.0f} s more"
-    if fault.playbook:
+    if fault.is_of_controller:
         return f"{left} at most"
     if fault.when:
         state, waits_s = state_words(fault.when), fault.start_s + (fault.when.within_s or 0.0) - now_s

@@ -55,6 +55,27 @@ def watching_return(run: Run, hosts: Hosts, user: User, maps: RunMaps | None) ->
     return beside(watch, run.plan.serving_again is not None)
 
 
+class Serving:
+    """Follows the progress of a run's generators, each time that it is asked."""
+
+    def __init__(self, run: Run):
+        self._run = run
+        self._samples: list[Sample] = []
+
+    def has_served_since(self, from_s: float) -> bool:
+        """Return whether the requests of the last seconds have succeeded, all of them after some time."""
+        plan = self._run.plan
+        _finished, generators = Progress(self._run.folder).read(with_progress(plan))
+        sample = combined(generators)
+        if not self._samples or sample["t_s"] > self._samples[-1]["t_s"]:
+            self._samples.append(sample)
+        if self._run.now_s() < from_s + CALM_S:
+            return False
+        return serves_again(
+            self._samples, from_s, plan.outage.failing, plan.outage.slow_s, needs_outage=False
+        )
+
+
 class _Watcher:
     """Records when the units and ports of some hosts are back.
 
@@ -79,7 +100,7 @@ class _Watcher:
             if node in group.nodes and not group.is_managed
         ]
         self._returned = Return()
-        self._samples: list[Sample] = []
+        self._serving = Serving(run)
 
     def watch(self, maps: RunMaps) -> None:
         """Return at the end of the load, or when the episode has got an earlier one."""
@@ -114,15 +135,8 @@ class _Watcher:
 
     def _has_served(self) -> bool:
         """Return whether the hosts have been whole for some time, in which the requests have succeeded."""
-        _finished, generators = Progress(self._run.folder).read(with_progress(self._plan))
-        sample = combined(generators)
-        if not self._samples or sample["t_s"] > self._samples[-1]["t_s"]:
-            self._samples.append(sample)
         whole_s = self._returned.whole_s
-        if whole_s is None or self._run.now_s() < whole_s + CALM_S:
-            return False
-        terms = self._plan.outage
-        return serves_again(self._samples, whole_s, terms.failing, terms.slow_s, needs_outage=False)
+        return self._serving.has_served_since(math.inf if whole_s is None else whole_s)
 
     def _end(self) -> bool:
         """Give the episode an earlier end, unless its fault is still to end; returns whether it has."""

@@ -37,7 +37,11 @@ AFTER_CRASH_S = 3.0
 
 def may_settle(plan: Plan) -> bool:
     """Return whether a plan has a tail that is worth cutting short. Pure."""
-    if not (plan.site.groups and plan.faults and plan.runs_commands) or plan.playbooks or plan.serving_again:
+    if (
+        not (plan.site.groups and plan.faults and plan.runs_commands)
+        or plan.controller_faults
+        or plan.serving_again
+    ):
         return False
     calm_from_s = plan.last_fault.start_s if _is_one_crash(plan) else _healed_s(plan)
     return plan.duration_s - calm_from_s >= LEAST_TAIL_S + WORTH_ENDING_S

@@ -31,6 +31,7 @@ from .outage_periods import Period
 from .outages import Outages, find_outages
 from .parts import final_part
 from .playbooks import harmless_cpu_s, playbook_proof
+from .rehearsals import rehearsal_proof
 from .serving_again import left_alone_s, time_to_serve
 from .waiting import Waiting, waiting_of
 
@@ -85,10 +86,11 @@ class RunEvidence:
             return []
         may_be_late = bool(self.records.run.get("exploring"))
         faults = fault_results(self.plan, self.records.ledger, self.records.start_wall_ns, may_be_late)
-        faults = [
-            playbook_proof(planned, self.plan, self.records) if planned.playbook else fault
-            for planned, fault in zip(self.plan.faults, faults, strict=True)
-        ]
+        for place, planned in enumerate(self.plan.faults):
+            if planned.playbook:
+                faults[place] = playbook_proof(planned, self.plan, self.records)
+            elif planned.rehearsal:
+                faults[place] = rehearsal_proof(planned, self.records)
         for fault in faults:
             looks = looks_of(fault, self.plan, faults, self.records.ledger)
             fault.stayed_down = {look.node: look.down for look in looks if look.down}

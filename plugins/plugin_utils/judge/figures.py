@@ -85,7 +85,7 @@ def _of_playbooks(evidence: RunEvidence) -> Fields:
                     tasks=tasks,
                 )
             )
-    return {"playbooks": playbooks}
+    return {"playbooks": playbooks, "rehearsal": evidence.records.rehearsal}
 
 
 def _was_active(fault: JudgedFault, plan: Plan, at_s: float) -> bool:

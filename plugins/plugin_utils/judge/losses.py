@@ -50,6 +50,8 @@ class JudgedLosses:
 
     def as_note(self, total: str) -> Judgement:
         """Return the note on allowed losses; `total` is a clause such as `2 of 9 writes were lost`."""
+        if not self.losses:
+            return Judgement(verdict="pass", summary=f"{total}, all between the backup and its restore.")
         summary = f"{total}, {self.when}. longest_loss allows {duration(self.longest_s)}."
         return Judgement(verdict="pass", summary=summary, losses=self.losses)
 
@@ -71,11 +73,23 @@ def judge_losses(
     if longest_s:  # otherwise the failure stands, even if the records of the faults are damaged
         applied = (fault for fault in evidence.faults if fault.applied_s is not None)
         fault_starts_s = [fault.window(plan.fault(fault.id))[0] for fault in applied]
+    rehearsal = evidence.records.rehearsal
+    if rehearsal and rehearsal.unsaved_s and may_allow:
+        return _after_a_restore(list(lost), rehearsal.unsaved_s, load, check)
     losses = as_losses(lost, load, check)
     failing = unexplained(losses, longest_s, fault_starts_s)
     for loss in losses:
         loss.is_allowed = not failing
     return JudgedLosses(losses, failing, longest_s)
+
+
+def _after_a_restore(
+    lost: Sequence[Write], unsaved_s: tuple[float, float], load: str, check: str
+) -> JudgedLosses:
+    """Return the lost writes that a backup should have had, or that came after its restore."""
+    saved = [write for write in lost if not unsaved_s[0] <= write.at_s <= unsaved_s[1]]
+    failing = as_losses(saved, load, check)
+    return JudgedLosses(failing, failing, longest_s=0.0)
 
 
 def as_losses(lost: Iterable[Write], load: str = "", check: str = "") -> list[Loss]:

@@ -6,13 +6,20 @@ from __future__ import annotations
 
 from ...module_utils.faults.action import REDEPLOY
 from ..records.plan import Plan
+from ..records.plan_faults import PlannedFault
 from ..records.site_map import RunMaps, SiteMap
 from ..site_map.wholeness import Difference, differences
 
 
 def demands_wholeness(plan: Plan) -> bool:
     """Return whether the site must end as it began. An operator's action may change it on purpose."""
-    return all(fault.type != "action" or fault.params.get("name") == REDEPLOY for fault in plan.faults)
+    return all(map(_leaves_site_whole, plan.faults))
+
+
+def _leaves_site_whole(fault: PlannedFault) -> bool:
+    if fault.rehearsal:
+        return fault.rehearsal.is_promised
+    return fault.type != "action" or fault.params.get("name") == REDEPLOY
 
 
 def new_differences(plan: Plan, maps: RunMaps, after: SiteMap) -> list[Difference]:

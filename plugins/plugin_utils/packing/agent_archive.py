@@ -27,6 +27,7 @@ PACKAGES = (
     "calls",
     "checks",
     "faults",
+    "jobs",
     "linux",
     "load",
     "monitor",

@@ -58,7 +58,7 @@ def applied_faults(plan: Plan, faults: Sequence[JudgedFault]) -> list[Applied]:
 
 def detail(fault: PlannedFault) -> str:
     """Describe a fault in a few words: its type, its parameters and its nodes."""
-    if fault.playbook:
+    if fault.is_of_controller and not (fault.rehearsal and fault.rehearsal.deploy):
         return with_parameters(fault)
     if sides := _sides(fault):
         return f"{type_words(fault)} " + " | ".join("+".join(members) for members in sides)
@@ -75,6 +75,8 @@ def with_parameters(fault: PlannedFault) -> str:
     """Return the type and its parameters with their units, without defaults and the names of groups."""
     if fault.playbook:
         return f"playbook {fault.playbook.title}"
+    if fault.rehearsal:
+        return f"rehearsal of {fault.rehearsal.kind}"
     declared = fault.kind.parameters
     given = ((key, value, declared.get(key, PLAIN)) for key, value in fault.params.items() if key != "groups")
     words = (
@@ -87,7 +89,7 @@ def with_parameters(fault: PlannedFault) -> str:
 
 def on_state(fault: PlannedFault) -> str:
     """Describe the states of the system that start and end a fault, if any."""
-    if fault.playbook:
+    if fault.is_of_controller:
         return " at most"
     begin = f" on {state_words(fault.when)}" if fault.when else ""
     return begin + (f" until {state_words(fault.until)}" if fault.until else "")

@@ -24,6 +24,7 @@ from ..scenario.selection import choose
 from .attached_limits import require_allowed
 from .holders import with_all_holders
 from .playbooks import playbook_fault
+from .rehearsals import rehearsal_fault
 
 Entry = dict[str, Any]
 # Seconds after a fault in which its nodes may still boot: they count as down, and are not drawn at random.
@@ -90,6 +91,9 @@ def _repeated(
         fault_id = name if condition.count is None else f"{name}-{repeat}"
         if "playbook" in condition.params:
             planned.append(playbook_fault(fault_id, span_s, condition, cluster, [*earlier, *planned]))
+            continue
+        if "rehearsal" in condition.params:
+            planned.append(rehearsal_fault(fault_id, span_s, condition, cluster, [*earlier, *planned]))
             continue
         draw = random.Random(sub_seed(scenario.seed, f"fault/{fault_id}"))
         for suffix, own_s, own in _turns(span_s, condition, scenario.system, cluster, draw):

@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ...module_utils.cluster_view import ClusterView
+from ...module_utils.faults.action import is_of_controller
 from ...module_utils.mistake import Mistake
 from ..inputs.validation import as_duration
 from ..records.plan import Plan
@@ -20,6 +21,14 @@ Entry = dict[str, Any]
 def playbook_fault(
     fault_id: str, span_s: Span, condition: Condition, cluster: ClusterView, earlier: Sequence[Entry]
 ) -> Entry:
+    """Return the fault of a playbook; raises ValueError."""
+    fault = controller_fault(fault_id, span_s, condition, cluster, earlier)
+    return fault | {"playbook": _declared(condition.params, cluster)}
+
+
+def controller_fault(
+    fault_id: str, span_s: Span, condition: Condition, cluster: ClusterView, earlier: Sequence[Entry]
+) -> Entry:
     """Return a fault that no node has a part in, and whose end is only a limit; raises ValueError."""
     for key in ("nodes", "affected_percentage"):
         if getattr(condition, key) is not None:
@@ -29,7 +38,7 @@ def playbook_fault(
             raise Mistake(key, given="for a playbook", allowed="at and for")
     start_s, end_s = (round(at_s, 6) for at_s in span_s)
     for other in earlier:
-        if "playbook" in other and other["start_s"] < end_s and start_s < other["end_s"]:
+        if is_of_controller(other) and other["start_s"] < end_s and start_s < other["end_s"]:
             given = f"{as_duration(start_s)}, so that it may run beside {other['id']}"
             raise Mistake("at", given=given, allowed="one playbook at a time")
     return {
@@ -42,7 +51,6 @@ def playbook_fault(
         "params": condition.params,
         "takes_down": False,
         "nodes": {},
-        "playbook": _declared(condition.params, cluster),
     }
 
 

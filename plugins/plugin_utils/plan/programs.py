@@ -149,7 +149,7 @@ def as_episode(program: Program, plan: Plan, earlier: Sequence[Any] = ()) -> Pro
         **{key: value for key, value in program.items() if key != "monitor"},
         "episode": True,
         "load": [part | reader.get(part["generator"], {}) for part in program["load"]],
-        "durable": bool(provider_faults(plan)),
+        "durable": bool(provider_faults(plan) or plan.replacement),
         "faults": [fault | {"episode": True} for fault in program["faults"]],
     }
 

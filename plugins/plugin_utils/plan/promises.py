@@ -15,6 +15,7 @@ from ..records.plan_criteria import PlannedOutage
 from ..scenario.scenario import Scenario
 from ..system.outage import planned_outage
 from ..system.promises import ACKNOWLEDGED, URL, Check, LoadAndPromises, load_key
+from ..system.rehearse import Rehearse, Replacement, StepCommand
 from ..system.system_model import System
 
 
@@ -63,6 +64,7 @@ def naming_problems(system: str, cluster: ClusterView) -> Iterator[Mistake]:
         promised_restarts(system, cluster)
         exempt_units(system, cluster)
         single_points(system, cluster)
+        replacements(system, cluster)
         planned_checks(system, cluster)
     except ValueError as error:
         yield from mistakes_in(error)
@@ -88,6 +90,25 @@ def single_points(system: str, cluster: ClusterView) -> dict[str, float]:
     for name, within_s in promises_of(system, cluster).single_points.items():
         for node in cluster.layout(system).nodes_named("single_points", [name]):
             by_node[node] = min(within_s, by_node.get(node, within_s))
+    return by_node
+
+
+def replacements(system: str, cluster: ClusterView) -> dict[str, Replacement]:
+    """Return how each host is replaced, as far as `rehearse` says; raises ValueError for any wrong name."""
+    rehearse = promises_of(system, cluster).rehearse or Rehearse()
+    layout = cluster.layout(system)
+    steps = {"rehearse.renew": rehearse.renew}
+    by_node: dict[str, Replacement] = {}
+    for name, own in (rehearse.replacement or {}).items():
+        steps |= {
+            f"rehearse.replacement.{name}.{key}": getattr(own, key) for key in ("backup", "deploy", "restore")
+        }
+        for node in layout.nodes_named("rehearse.replacement", [name]):
+            if by_node.setdefault(node, own) is not own:
+                raise Mistake(f"rehearse.replacement.{name}", given=f"{node} again", allowed="each host once")
+    for key, step in steps.items():
+        if isinstance(step, StepCommand):
+            layout.nodes_named(f"{key}.in", step.in_)
     return by_node
 
 

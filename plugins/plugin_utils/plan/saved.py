@@ -34,6 +34,7 @@ from .compiler import plan_text
 from .own_load import what_is_sent
 from .playbooks import undeclared_playbooks
 from .promises import load_hosts, naming_problems, planned_checks, promises_of
+from .rehearsals import undeclared_rehearsals
 from .value_size import value_size_problems
 
 _HERE = "as in the inventory"
@@ -176,6 +177,7 @@ def _within(plan: Plan, cluster: ClusterView) -> Iterator[Mistake]:
         for key in ("when", "where", "until"):
             yield from _state(f"faults[{i}].{key}", getattr(fault, key), cluster)
     yield from undeclared_playbooks(plan, cluster)
+    yield from undeclared_rehearsals(plan, cluster)
     if misnamed := list(naming_problems(system, cluster)):
         raise promises_of(system, cluster).source.refused(misnamed)
     checks = PlannedChecks.model_validate(planned_checks(system, cluster) or {})

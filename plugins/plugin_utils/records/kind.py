@@ -28,6 +28,13 @@ class Source(Enum):
     """The user, with the name of a check or a test."""
     LOG = auto()
     """The user, with a pattern of `log_errors`."""
+    JOB = auto()
+    """The site, with the name of a scheduled job."""
+    CERTIFICATE = auto()
+    """The site, with the first name in a certificate."""
+
+
+_REHEARSED = {Source.JOB: "job", Source.CERTIFICATE: "certificate"}
 
 
 class _Words(NamedTuple):
@@ -57,6 +64,9 @@ _WORDS = {
     judgement.REFUSES_WRITES: _Words("A node refuses writes after the faults", "refuses writes"),
     judgement.LOAD_FAILS: _Words("Requests still fail after the faults", "requests still fail"),
     judgement.NEEDED_STEP: _Words("A server does not recover by itself", "needed its recovery_step"),
+    judgement.BACKUP_FAILED: _Words("The backup fails", "backup failed"),
+    judgement.NOT_REPLACED: _Words("A host cannot be replaced", "not replaced"),
+    judgement.SECOND_CLUSTER: _Words("A new host founds a second cluster", "second cluster"),
     judgement.COLD_START: _Words("The site does not survive a cold start", "does not come back"),
     judgement.MISSED_CRITERION: _Words("A run misses a criterion", "missed criterion"),
     _LOST_IN_HISTORY: _Words("Acknowledged writes are lost", "writes lost"),
@@ -86,6 +96,9 @@ class Kind(NamedTuple):
             return cls(key.removeprefix(_CHECK_PREFIX), Source.CHECK)
         if key.startswith(_LOG_PREFIX):
             return cls(key.removeprefix(_LOG_PREFIX), Source.LOG)
+        for source, word in _REHEARSED.items():
+            if key.startswith(f"{word}: "):
+                return cls(key.removeprefix(f"{word}: "), source)
         name, _separator, workload = key.partition(_BEFORE_WORKLOAD)
         return cls(name, Source.JUDGE, workload)
 
@@ -96,7 +109,14 @@ class Kind(NamedTuple):
             return _CHECK_PREFIX + self.name
         if self.source == Source.LOG:
             return printable(_LOG_PREFIX + self.name, MAX_KEY)
+        if self.is_rehearsed:
+            return f"{_REHEARSED[self.source]}: {self.name}"
         return self._with_workload(self.name)
+
+    @property
+    def is_rehearsed(self) -> bool:
+        """Whether a scheduled job has failed, or a certificate was not renewed."""
+        return self.source in _REHEARSED
 
     @property
     def is_of_check(self) -> bool:
@@ -113,7 +133,7 @@ class Kind(NamedTuple):
         """The name from which `slug` follows, such as `data loss`; a check has its own."""
         if self.is_of_check:
             return self.name
-        if self.source == Source.LOG:
+        if self.source == Source.LOG or self.is_rehearsed:
             return self.key
         return self._with_workload(KINDS.get(self.name, self.name))
 
@@ -129,6 +149,8 @@ class Kind(NamedTuple):
             return f'The check "{self.name}" fails'
         if self.source == Source.LOG:
             return f'A line in a log matches "{self.name}"'
+        if self.is_rehearsed:
+            return f"The {_REHEARSED[self.source]} {self.name} fails"
         if self.name in _WORDS:
             title = _WORDS[self.name].title
         elif self.name in KINDS:

@@ -17,8 +17,9 @@ from .site_map import Text
 
 MAX_ORIGINS = 100_000
 Verb = Literal[
-    "wrote", "created", "installed", "started", "enabled", "disabled", "defined", "ran", "composed"
-]
+    "wrote", "created", "installed", "started", "enabled", "disabled", "defined", "ran", "composed",
+    "scheduled",
+]  # fmt: skip
 
 
 class Origin(BaseModel, frozen=True):

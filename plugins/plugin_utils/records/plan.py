@@ -170,6 +170,18 @@ class Plan(Strict):
         return max(self.faults, key=lambda fault: fault.start_s)
 
     @property
+    def controller_faults(self) -> list[PlannedFault]:
+        """The playbooks and the rehearsal, by their starts. With any, the duration is a limit."""
+        return sorted(
+            (fault for fault in self.faults if fault.is_of_controller), key=lambda fault: fault.start_s
+        )
+
+    @property
+    def replacement(self) -> PlannedFault | None:
+        """The fault that replaces a host, if any."""
+        return next((one for one in self.faults if one.rehearsal and one.rehearsal.deploy), None)
+
+    @property
     def playbooks(self) -> list[tuple[PlannedFault, PlannedPlaybook]]:
         """The faults that are playbooks, in the order of their starts."""
         by_start = sorted(self.faults, key=lambda fault: fault.start_s)

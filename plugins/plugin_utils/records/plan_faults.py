@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Annotated, Any
+from typing import Annotated, Any, Literal
 
 from pydantic import BeforeValidator, Field
 
@@ -46,6 +46,28 @@ class PlannedPlaybook(Strict):
         return printable(" ".join(Path(file).name for file in self.files), 200)
 
 
+class PlannedStep(Strict):
+    """A playbook, or else a `command` on some `nodes`."""
+
+    limit_s: Seconds
+    playbook: PlannedPlaybook | None = None
+    command: list[str] = Field(default=[])
+    nodes: list[Name] = Field(default=[])
+
+
+class PlannedRehearsal(Strict):
+    """What the controller rehearses, with the user's own steps. A replacement hits the fault's one target."""
+
+    kind: Literal["jobs", "certificates", "replacement"]
+    renew: PlannedStep | None = None
+    backup: PlannedStep | None = None
+    deploy: PlannedStep | None = None
+    restore: PlannedStep | None = None
+    kept_folder: str = ""
+    is_promised: bool = True
+    """Whether the site must end as it began. A replaced host with peers need not rejoin them."""
+
+
 class PlannedFault(Strict):
     """One fault, with each host's part of it."""
 
@@ -63,7 +85,12 @@ class PlannedFault(Strict):
     where: PlannedState | None = None
     until: PlannedState | None = None
     playbook: PlannedPlaybook | None = None
-    """If set, no host has a part, and `for_s` is only a limit."""
+    rehearsal: PlannedRehearsal | None = None
+
+    @property
+    def is_of_controller(self) -> bool:
+        """Whether no host has a part in it, and `for_s` is only a limit."""
+        return bool(self.playbook or self.rehearsal)
 
     @property
     def kind(self) -> FaultClass:

@@ -52,6 +52,11 @@ class PlannedSite(Strict):
         """The groups, as the functions on maps take them."""
         return [PeerGroup(**group.model_dump()) for group in self.groups]
 
+    @property
+    def has_peers(self) -> bool:
+        """Whether any unit runs on several hosts."""
+        return any(len(group.nodes) > 1 for group in self.groups)
+
     def group(self, name: str) -> PeerGroup:
         """Return the group of this name."""
         return next(group for group in self.peer_groups if group.name == name)

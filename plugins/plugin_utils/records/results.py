@@ -31,6 +31,7 @@ from .plan_criteria import PlannedSteadyState
 from .plan_faults import PlannedFault
 from .playbook_runs import JudgedPlaybook
 from .read_back import Loss, Write
+from .rehearsal import Rehearsal
 from .run_records import write_json
 
 NAME = "results.json"
@@ -413,6 +414,7 @@ class Results(Part):
     losses: list[Loss] = []
     """The acknowledged writes that were lost, whether or not `longest_loss` allows that."""
     playbooks: list[JudgedPlaybook] = []
+    rehearsal: Rehearsal | None = None
     holdings: list[Holding] = []
     load: LoadResults = LoadResults()
     overhead_s: float | None = None

@@ -23,6 +23,7 @@ from .last_lines import last_lines
 from .log_errors import UnreadLog, search_logs
 from .plan import Plan
 from .playbook_runs import PlaybookRun, read_playbook_runs
+from .rehearsal import Rehearsal
 from .sightings import CHECKS, Seen, read_sightings
 from .site_map import NAME as MAPS
 from .site_map import RunMaps
@@ -80,6 +81,7 @@ class RunRecords:
     sightings: list[Seen] = field(default_factory=list)
     verifications: list[Attempt] = field(default_factory=list)
     playbooks: dict[str, PlaybookRun] = field(default_factory=dict)
+    rehearsal: Rehearsal | None = None
     cpu: list[Entry] = field(default_factory=list)
     maps: RunMaps | None = None
     reads: list[read_back.ReadBack] = field(default_factory=list)
@@ -128,6 +130,7 @@ def read_run(folder: Path) -> RunRecords:
     if (folder / "probes.jsonl").exists():
         records.probes = _lines(folder / "probes.jsonl", records.problems)
     records.playbooks = read_playbook_runs(folder, records.problems)
+    records.rehearsal = Rehearsal.read(folder, records.problems)
     records.cpu = _cpu(folder / "cpu.jsonl", records.problems)
     records.maps = _maps(folder, records.problems)
     try:

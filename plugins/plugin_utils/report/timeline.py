@@ -67,7 +67,9 @@ def _head(plan: Plan, settings: Settings | None) -> Iterator[str]:
 def _duration_words(plan: Plan) -> str:
     """Return how long a run takes. With a playbook, the plan has only a limit."""
     length = f"{plan.duration_s:g} s"
-    return f"until the playbook ends (at most {length})" if plan.playbooks else length
+    if not plan.controller_faults:
+        return length
+    return f"until the {'playbook' if plan.playbooks else 'rehearsal'} ends (at most {length})"
 
 
 def _left_out(part: PlannedLoad) -> Iterator[str]:
@@ -153,7 +155,7 @@ def event_lines(faults: Sequence[PlannedFault]) -> list[str]:
     """Return a line for each start and end of a fault, by time; at the same time, ends come first."""
     events = []
     for fault in faults:
-        ends = "at most until" if fault.when or fault.until or fault.playbook else "ends"
+        ends = "at most until" if fault.when or fault.until or fault.is_of_controller else "ends"
         starts = "waits" if fault.when else "starts"
         events.append((fault.end_s, 0, ends, fault.id, ""))
         events.append((fault.start_s, 1, starts, fault.id, detail(fault) + on_state(fault)))

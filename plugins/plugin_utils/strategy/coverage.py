@@ -11,7 +11,7 @@ from ...module_utils.fault import fault_class, fault_kinds
 from ..scenario.search import fault_names
 from .choices import is_of_calls, unswept, why_no_calls
 from .drawable import CALLS, SWEEP, not_drawn_sentence
-from .redeploying import redeploys
+from .redeploying import redeploys, rehearses
 from .space import Space
 
 MIN_EPISODES = 20
@@ -49,7 +49,11 @@ def _not_chosen(space: Space) -> Iterator[tuple[str, str]]:
             yield name, "a playbook; give its name to `testbed run`"
     for kind in fault_kinds():
         variants = fault_class(kind).variants_for(space.cluster, space.system)
-        chosen = (choice for choice in space.choices.values() if not redeploys(choice.variant))
+        chosen = (
+            choice
+            for choice in space.choices.values()
+            if not (redeploys(choice.variant) or rehearses(choice.variant))
+        )
         if any(map(is_of_calls, fault_class(kind).cells)):
             if reason := why_no_calls(space.subject.search, space.profile):
                 yield CALLS, reason

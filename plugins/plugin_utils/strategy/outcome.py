@@ -71,6 +71,14 @@ class Explanations(_Record):
     """What the facts say about the failures of a site or an application."""
 
 
+class Rehearsed(_Record):
+    """What a cell shows of a rehearsal: its result in a few `words`, and what it has left open or listed."""
+
+    words: str
+    notes: list[str] = []
+    is_checked: bool = True
+
+
 class SiteFacts(_Record):
     """What an episode showed about the site, and what its faults cost. The grid is made of these."""
 
@@ -99,6 +107,7 @@ class SiteFacts(_Record):
     late_s: float = 0.0
     """By how much an unproved fault began late, at most. A reboot begins once its host has shut down."""
     redeployed: Redeployed | None = None
+    rehearsed: Rehearsed | None = None
     began_in_outage: bool = False
     """Whether the site was already down when the first fault came."""
     changed_answers: str = ""

@@ -10,10 +10,11 @@ from ..judge.machine import cannot_carry, starvation_words
 from ..judge.outages import longest
 from ..judge.rules.floating_addresses import WORTH_A_NOTE_S
 from ..records.outage import FaultCost
+from ..records.rehearsal import Status
 from ..records.results import Results
 from ..records.run_records import RunRecords
 from .calls import calls_in
-from .outcome import LONGEST_SENTENCE, MachineFacts, SearchFacts, SeenCheck, SiteFacts
+from .outcome import LONGEST_SENTENCE, MachineFacts, Rehearsed, SearchFacts, SeenCheck, SiteFacts
 from .real_times import real_times
 from .redeploying import Redeployed
 from .timing import observe
@@ -21,6 +22,7 @@ from .traced import traced_in
 
 MAX_HOLDINGS = 50
 MAX_LOSSES = 3
+MAX_NOTES = 100
 
 
 def site_facts(results: Results, records: RunRecords) -> SiteFacts:
@@ -36,6 +38,7 @@ def site_facts(results: Results, records: RunRecords) -> SiteFacts:
         was_still_stopping=_was_still_stopping(results),
         late_s=max((fault.late_ms or 0.0 for fault in results.faults if not fault.proved), default=0) / 1000,
         redeployed=Redeployed.of(results),
+        rehearsed=_rehearsed(results),
         began_in_outage=any(outage.began_before for outage in results.outages),
         changed_answers=_changed_answers(results),
     )
@@ -73,6 +76,15 @@ def machine_facts(results: Results, records: RunRecords) -> MachineFacts:
         if cannot_carry(machine):
             facts.starvation = starvation_words(machine)
     return facts
+
+
+def _rehearsed(results: Results) -> Rehearsed | None:
+    rehearsal = results.rehearsal
+    if rehearsal is None:
+        return None
+    notes = [item.sentence for item in rehearsal.having(Status.NOT_CHECKED, Status.LISTED)]
+    is_checked = not rehearsal.having(Status.NOT_CHECKED)
+    return Rehearsed(words=rehearsal.words, notes=notes[:MAX_NOTES], is_checked=is_checked)
 
 
 def _changed_answers(results: Results) -> str:

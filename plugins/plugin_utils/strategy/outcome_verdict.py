@@ -95,10 +95,13 @@ def _failures_by_source(judgements: Sequence[Judgement]) -> Iterator[list[tuple[
     failed = [judgement for judgement in judgements if judgement.verdict == "fail" and judgement.kinds]
     of_histories = [judgement for judgement in failed if judgement.rule in ("history", "lost_writes")]
     violated = [judgement for judgement in failed if Kind.read(judgement.kinds[0]).is_of_check]
-    of_servers = [judgement for judgement in failed if judgement not in (*of_histories, *violated)]
+    rehearsed = [judgement for judgement in failed if Kind.read(judgement.kinds[0]).is_rehearsed]
+    of_servers = [
+        judgement for judgement in failed if judgement not in (*of_histories, *violated, *rehearsed)
+    ]
     # Whatever else went wrong is the likelier cause of missing answers.
     of_servers.sort(key=lambda judgement: NO_ANSWER in judgement.kinds)
-    groups = [[judgement] for judgement in (*of_histories, *violated[:MOST_VIOLATED])]
+    groups = [[judgement] for judgement in (*of_histories, *violated[:MOST_VIOLATED], *rehearsed)]
     for group in filter(None, [*groups, of_servers]):
         failures = []
         for judgement in group:

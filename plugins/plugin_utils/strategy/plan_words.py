@@ -9,7 +9,7 @@ from ...module_utils.services import ACTIVE, STANDBY, short_name
 from ...module_utils.words import listed
 from .choices import is_of_calls
 from .fault_plan import LEADER, DrawnFault, FaultPlan
-from .redeploying import redeploys
+from .redeploying import redeploys, rehearses
 from .series import points_words
 from .space import Space
 
@@ -46,7 +46,7 @@ def plan_words(plan: FaultPlan, space: Space) -> str:
 def has_length(fault: DrawnFault, space: Space) -> bool:
     """Return whether a fault lasts as long as planned, unlike a playbook or a broken call."""
     variant = space.choices[fault.variant].variant
-    return not (redeploys(variant) or is_of_calls(variant))
+    return not (redeploys(variant) or rehearses(variant) or is_of_calls(variant))
 
 
 def _timed_words(fault: DrawnFault, space: Space) -> str:

@@ -73,6 +73,8 @@ class Profile:
     """Why crash points are swept only if the scenario asks for that; empty if they are by default."""
     resets_system: bool = True
     """Whether an episode can start from a reset. If not, a campaign ends when the system stays broken."""
+    rehearses: bool = False
+    """Whether its grid has the cells of a twin's rehearsals."""
     may_extend_faults: bool = True
     """Whether a grid may extend a fault while the site is down, to measure the whole outage."""
 
@@ -139,7 +141,9 @@ def choose_profile(system: str, cluster: ClusterView, only_grid: bool = False) -
     if system in cluster.tiers:
         profile = SITE
         if only_grid:
-            profile = replace(SITE, why_no_calls="in the grid of a site only with search.calls")
+            profile = replace(
+                SITE, why_no_calls="in the grid of a site only with search.calls", rehearses=True
+            )
     elif is_application(system, cluster):
         profile = APPLICATION
     elif only_grid:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from .fault_plan import LEADER, DrawnFault, FaultPlan
-from .redeploying import redeploys
+from .redeploying import redeploys, rehearses
 from .single_points import time_to_serve_ms
 from .space import Space
 
@@ -29,7 +29,8 @@ def is_requested(name: str, space: Space) -> bool:
 
 def is_exempt(fault: DrawnFault, space: Space) -> bool:
     """Return whether a fault may hit a known single point of failure."""
-    if redeploys(space.choices[fault.variant].variant):  # it should take nothing away
+    variant = space.choices[fault.variant].variant
+    if redeploys(variant) or (rehearses(variant) and variant.is_promised):  # it should take nothing away
         return False
     if time_to_serve_ms(fault.nodes, fault.extra_parameters, space):
         return True

@@ -14,9 +14,10 @@ from typing import Any
 from pydantic import BaseModel
 
 from ...module_utils.cluster_view import ClusterView
-from ...module_utils.fault_variant import REDEPLOYS, Cell, Variant
+from ...module_utils.fault_variant import REDEPLOYS, REHEARSALS, REPLACEMENT, Cell, Variant
 from ...module_utils.faults.action import REDEPLOY
 from ...module_utils.values import parse_duration
+from ..plan.rehearsals import declared_rehearsal, time_limit_s
 from ..records.outage import FaultCost
 from ..records.playbook_runs import RunTask
 from ..records.results import Results
@@ -71,6 +72,16 @@ def redeploys(variant: Variant) -> bool:
     return isinstance(variant, Cell) and REDEPLOYS in variant.part
 
 
+def rehearses(variant: Variant) -> bool:
+    """Return whether a variant is one of a twin's rehearsals."""
+    return isinstance(variant, Cell) and not set(variant.part).isdisjoint(REHEARSALS)
+
+
+def runs_playbooks(variant: Variant) -> bool:
+    """Return whether a variant runs all playbooks, on the running site or for a new host."""
+    return isinstance(variant, Cell) and not {REDEPLOYS, REPLACEMENT}.isdisjoint(variant.part)
+
+
 def grid_action(cluster: ClusterView, system: str) -> Mapping[str, Any]:
     """Return the action that the grid runs; empty unless the cluster is a twin."""
     action = cluster.actions.get(system, {}).get(REDEPLOY, {})
@@ -78,11 +89,16 @@ def grid_action(cluster: ClusterView, system: str) -> Mapping[str, Any]:
 
 
 def with_time_limit(scenario: dict[str, Any], cluster: ClusterView, system: str) -> dict[str, Any]:
-    """Return an episode's scenario in which the playbooks, if they come last, may take their whole time."""
+    """Return an episode's scenario in which its last playbooks or its rehearsal may take their time."""
     *earlier, last = scenario["conditions"] or [{}]
-    action = grid_action(cluster, system)
-    if not action or (last.get("type"), last.get("name")) != ("action", REDEPLOY):
+    action = cluster.actions.get(system, {}).get(last["name"], {}) if last.get("type") == "action" else {}
+    if action.get("in_grid"):
+        limit_s = action["timeout"]
+    elif "rehearsal" in action:
+        host = last.get("nodes", [""])[0]
+        limit_s = time_limit_s(declared_rehearsal(action["rehearsal"], system, host, cluster))
+    else:
         return scenario
-    duration_s = parse_duration(scenario["duration"]) - parse_duration(last["for"]) + action["timeout"]
-    conditions = [*earlier, {**last, "for": f"{action['timeout']:.12g}s"}]
+    duration_s = parse_duration(scenario["duration"]) - parse_duration(last["for"]) + limit_s
+    conditions = [*earlier, {**last, "for": f"{limit_s:.12g}s"}]
     return {**scenario, "duration": f"{duration_s:.12g}s", "conditions": conditions}

@@ -19,7 +19,9 @@ def time_to_serve_ms(nodes: Sequence[str], parameters: ExtraParameters, space: S
     unit = dict(parameters).get("unit")
     services = space.services
     hosts = services.nodes_of(nodes) if nodes != LEADER else []
-    hit = [host for host in hosts if host in space.single_points and not _is_replaceable(host, unit, services)]
+    hit = [
+        host for host in hosts if host in space.single_points and not _is_replaceable(host, unit, services)
+    ]
     return round(1000 * max((space.single_points[host] for host in hit), default=0))
 
 

@@ -125,7 +125,11 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None, url_rate: i
         data = {**data, "workload": {"engine": "command"}}
         loads = tests.named_loads.values()
         pages = [load for load in loads if load.request and not load.waits_for_greeting]
-        if url_rate and loads and all(load in pages and "rate" not in load.model_fields_set for load in loads):
+        if (
+            url_rate
+            and loads
+            and all(load in pages and "rate" not in load.model_fields_set for load in loads)
+        ):
             data["workload"]["rate"] = url_rate
     if is_open := _leaves_load_open(data.get("workload")):
         data = {**data, "workload": {**data["workload"], "rate": RATE}}

@@ -13,7 +13,7 @@ import shlex
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from ...module_utils.faults.action import REDEPLOY
+from ...module_utils.faults.action import REDEPLOY, REHEARSING
 from ...module_utils.mistake import Mistake, mistakes_in
 from ..images.containers import STEPS
 from .actions import PlaybookAction
@@ -61,12 +61,14 @@ class PlacedCommands:
             return ""
         return step.for_inventory(self._is_in_container(step))
 
-    def actions(self, deployed_by: Sequence[str] = ()) -> dict[str, dict[str, Any]]:
+    def actions(
+        self, deployed_by: Sequence[str] = (), rehearsals: Sequence[str] = ()
+    ) -> dict[str, dict[str, Any]]:
         """Return the actions for the planner: each command is text, and `nodes` are those of `in`.
 
-        The playbooks that a twin is `deployed_by` are one further action.
+        The playbooks that a twin is `deployed_by` are one further action, and so is each of its `rehearsals`.
         """
-        actions = {}
+        actions: dict[str, dict[str, Any]] = {REHEARSING[kind]: {"rehearsal": kind} for kind in rehearsals}
         if deployed_by:
             actions[REDEPLOY] = PlaybookAction(playbook=list(deployed_by)).model_dump()
         for name, action in self._system.actions.items():

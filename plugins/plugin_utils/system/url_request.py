@@ -72,7 +72,9 @@ def greeting_request(url: str) -> dict[str, Any]:
         allowed = "tcp://ADDRESS:PORT or tls://ADDRESS:PORT, with an IPv4 address or a name"
         raise Mistake(given="a URL without a port, or with a user or a path", allowed=allowed)
     scheme = "https" if parts["scheme"].lower() == "tls" else "http"
-    return planned_request(f"{scheme}://{parts['host']}:{parts['port']}", "GET", {}, "", []) | {"greeting": True}
+    return planned_request(f"{scheme}://{parts['host']}:{parts['port']}", "GET", {}, "", []) | {
+        "greeting": True
+    }
 
 
 def _is_list(url: str) -> bool:

@@ -91,7 +91,7 @@ def watching_calls(paths: LabPaths, absent: AbsentHosts, at_least_s: float = 0) 
         if name not in site.observers
     }
     has_ended = threading.Event()
-    with socket_in_site(paths, _open_capture) as capture:
+    with socket_in_site(paths, open_capture) as capture:
         thread = threading.Thread(
             target=_collect, args=(capture, nodes, absent.by_target, calls, has_ended), daemon=True
         )
@@ -105,7 +105,8 @@ def watching_calls(paths: LabPaths, absent: AbsentHosts, at_least_s: float = 0) 
             thread.join()
 
 
-def _open_capture() -> socket.socket:
+def open_capture() -> socket.socket:
+    """Return a socket that gets the packets of `FILTER`, in the network of the calling thread."""
     capture = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(ALL_PROTOCOLS))
     bpf.attach(capture, FILTER)
     capture.settimeout(POLL_S)

@@ -24,11 +24,28 @@ class Notification(BaseModel):
     host: str
 
 
+class Attempt(BaseModel):
+    """One order of a certificate, with its `status` in ACME's words."""
+
+    wall_s: float
+    names: list[str]
+    caller: str
+    agent: str
+    status: str
+    problem: str
+    answered_at: list[str]
+    """The addresses that have answered its challenges."""
+    is_checked: bool
+    """Whether the stand-in has really asked for the challenge of each name."""
+
+
 class Report(BaseModel):
     """The address that has ordered each name, and the notifications since the server has started."""
 
     orders: dict[str, str]
     notifications: list[Notification]
+    attempts: list[Attempt] | None = None
+    """None from the server of a release up to 0.31."""
 
 
 def configured_entries(site: Site) -> Iterator[StoodIn]:

@@ -27,7 +27,7 @@ from .authorities import Authorities, listed_authorities
 from .inputs import repository_texts
 from .inventory import SiteInventory
 from .logins import root_login
-from .stand_in_report import Report, configured_entries, is_outdated, reported_entries
+from .stand_in_report import Attempt, Report, configured_entries, is_outdated, reported_entries
 from .stand_in_server.settings import CONTROL_PORT
 from .stand_in_setup import (
     SERVICE_FILE,
@@ -102,6 +102,14 @@ class StandingIn:
         report = Report(orders=orders, notifications=[])
         add_stood_in(self.paths.home, reported_entries(report, self.lab.site, []))
         return list(orders)
+
+    def check_challenges(self, seconds: float) -> bool:
+        """Let the server really ask for challenges for some time; returns whether it can do that."""
+        return self._ask(f"check/{max(seconds, 0):.0f}", START_S).attempts is not None
+
+    def attempts(self) -> list[Attempt]:
+        """Return the latest orders."""
+        return self._ask("report", START_S).attempts or []
 
     def _start_server(self, issuer: str, inventory: SiteInventory) -> None:
         site = self.lab.site

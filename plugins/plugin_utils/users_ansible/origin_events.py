@@ -91,6 +91,8 @@ def _effects(
             yield "started", str(unit)
         if unit and arguments.get("enabled") is not None:
             yield "enabled" if str(arguments["enabled"]).lower() in TRUE_WORDS else "disabled", str(unit)
+    elif module == "cron" and arguments.get("name"):
+        yield "scheduled", str(arguments["name"])
     elif module in CONTAINER_MODULES and arguments.get("name"):
         yield "defined", str(arguments["name"])
     elif module in COMPOSE_MODULES and (folder := arguments.get("project_src")):

@@ -9,7 +9,7 @@ from functools import cache
 
 from ...records.judgement import Excuse, Judgement, Symptom, gravest
 from ..evidence import RunEvidence
-from . import check_errors, damage, faults, recovery_step, starvation, uncertainty
+from . import check_errors, damage, faults, recovery_step, replacement, starvation, uncertainty
 
 Source = Callable[[RunEvidence], Iterable[Excuse]]
 # Each source with the symptoms for which it is asked, so that a damaged record of one source cannot touch
@@ -18,6 +18,7 @@ SOURCES: dict[Source, Sequence[Symptom]] = {
     faults.excuses: [Symptom.EXIT, Symptom.LOG_LINE],
     check_errors.excuses: [Symptom.CHECK_ERROR],
     damage.excuses: [*damage.DOWN, Symptom.UNANSWERED],
+    replacement.excuses: replacement.AFTERWARDS,
     recovery_step.excuses: [Symptom.NEEDED_STEP, Symptom.EXIT, Symptom.NOT_RECOVERED],
     uncertainty.leftover_faults: uncertainty.AFTER_FAULTS,
     uncertainty.short_wait: uncertainty.UNHEALTHY,

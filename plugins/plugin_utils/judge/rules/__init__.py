@@ -38,6 +38,7 @@ from . import (
     records,
     recovery,
     recovery_step,
+    rehearsals,
     restarts,
     roles,
     second_wait,
@@ -59,6 +60,7 @@ RULES = (
     agent_reports,
     fault_proof,
     roles,
+    rehearsals,  # before what follows from a failed one
     comeback,
     dependents,
     crashes,

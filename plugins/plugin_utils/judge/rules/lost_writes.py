@@ -80,6 +80,8 @@ def _of_read(evidence: RunEvidence, read: ReadBack, part: PlannedLoad) -> Iterat
         return
     hint = eviction_hint(part, read, operations)
     promise = judged.limit if judged.longest_s else "If a fault may lose some, set longest_loss."
+    if evidence.records.rehearsal and evidence.records.rehearsal.unsaved_s:
+        promise = "Only the writes between the backup and its restore may be lost."
     yield Judgement(
         verdict="fail",
         summary=f"{total}, {judged.when}.",

@@ -22,7 +22,9 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
         reason = evidence.outages.unmeasured or "its return was not watched"
         yield undecided(f"It is not known when {hosts} served again: {reason}.")
         return
-    summary = f"After fault {promise.fault}, {hosts} was {served.words}; {duration(promise.within_s)} is allowed."
+    summary = (
+        f"After fault {promise.fault}, {hosts} was {served.words}; {duration(promise.within_s)} is allowed."
+    )
     if served.least_s > promise.within_s:
         yield Judgement(
             verdict="fail",

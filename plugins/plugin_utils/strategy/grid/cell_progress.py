@@ -135,6 +135,10 @@ class CellProgress:
         result.lost = max((run.outcome.site.lost for run in self.judged), default=0)
         kinds = episode.outcome.failures if self.failed else ()
         result.kinds = [kind for kind in kinds if all(run.outcome.shows(kind) for run in self.failed)]
+        if rehearsed := episode.outcome.site.rehearsed:
+            result.notes = rehearsed.notes
+            if result.state == CellState.PASSED and not rehearsed.is_checked:
+                result.state = CellState.NOT_CHECKED
         if redeployed := episode.outcome.site.redeployed:
             result.changes = redeployed.changes
             result.changes_again = redeployed.changes_again

@@ -8,7 +8,16 @@ from collections.abc import Sequence
 
 from ....module_utils.words import counted, listed
 from ...plan.promises import promises_of
-from ...records.judgement import LATE_RETURN, NOT_RESTARTED, OUTAGE, TWO_HOLDERS, Doubt
+from ...records.judgement import (
+    BACKUP_FAILED,
+    LATE_RETURN,
+    NOT_REPLACED,
+    NOT_RESTARTED,
+    OUTAGE,
+    SECOND_CLUSTER,
+    TWO_HOLDERS,
+    Doubt,
+)
 from ...records.kind import Kind
 from ...records.outage import FaultCost, Outage, ServingAgain, seconds_words
 from ..plan_words import plan_words
@@ -30,6 +39,8 @@ def cell_text(shown: Episode, alike: Sequence[Episode], column: Column, space: S
     losses = _loss_words(alike)
     notes = column.notes_on(outcome)
     failures = [kind for kind in outcome.failures if not (losses and Kind.read(kind).is_loss)]
+    if rehearsed := outcome.site.rehearsed:
+        return _rehearsal_text(rehearsed.words, failures, losses, shown)
     if failures and failures[0] not in (OUTAGE, LATE_RETURN):  # what is down or wrong matters more
         return ", ".join([_failure_words(failures[0]), *losses, *notes])
     costs = _cost_words(shown, alike, column, space)
@@ -37,6 +48,15 @@ def cell_text(shown: Episode, alike: Sequence[Episode], column: Column, space: S
         costs = _return_words(served, costs, shown, space)
     parts = [*costs, *losses] or [CellState.PASSED.words]
     return ", ".join([*parts, *notes, *_tolerated(shown, space)])
+
+
+def _rehearsal_text(words: str, failures: Sequence[str], losses: list[str], shown: Episode) -> str:
+    """Return a rehearsal's own words, with any other failure and any outage."""
+    own = (BACKUP_FAILED, NOT_REPLACED, SECOND_CLUSTER, OUTAGE)
+    others = [kind for kind in failures if not (kind in own or Kind.read(kind).is_rehearsed)]
+    cost = shown.outcome.site.cost
+    outage = [f"{_failure_words(OUTAGE)} {_seconds([cost])}"] if cost and cost.longest_s else []
+    return ", ".join(filter(None, [words, *map(_failure_words, others[:1]), *losses, *outage]))
 
 
 def _return_words(served: ServingAgain, costs: list[str], shown: Episode, space: Space) -> list[str]:

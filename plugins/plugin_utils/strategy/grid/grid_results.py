@@ -27,6 +27,8 @@ class CellState(StrEnum):
     NOT_TRIED = "not tried"
     NOT_POSSIBLE = "not possible"
     INCONCLUSIVE = "undecided"
+    NOT_CHECKED = "not checked"
+    """Nothing has failed, but a rehearsal has left something open."""
     PASSED = "held"
     FAILED_ONCE = "broke once"
     FAILED = "broken"
@@ -41,7 +43,7 @@ UNANSWERED = (CellState.NOT_TRIED, CellState.INCONCLUSIVE)
 NEW = "not tried"
 """What a cell `was` if it had no answer before."""
 MARKS = {CellState.FAILED: " ✗", CellState.FAILED_ONCE: " ✗?"}
-_BADNESS = (CellState.PASSED, *UNANSWERED, CellState.FAILED_ONCE, CellState.FAILED)
+_BADNESS = (CellState.PASSED, CellState.NOT_CHECKED, *UNANSWERED, CellState.FAILED_ONCE, CellState.FAILED)
 
 
 class CellResult(BaseModel):
@@ -79,6 +81,8 @@ class CellResult(BaseModel):
     is_open: bool = False
     """Whether it still waits for a run, or a repeat."""
     records: Annotated[str, Field(pattern=r"^([a-z0-9][a-z0-9_-]{0,99})?$")] = ""
+    notes: Annotated[list[str], Field(max_length=MAX_CELLS)] = []
+    """What its rehearsal has not checked, or has only listed."""
     changes: dict[str, list[str]] | None = None
     """If its playbooks have succeeded, the hosts that each task has changed."""
     changes_again: dict[str, list[str]] | None = None
@@ -132,6 +136,8 @@ class GridResults(BaseModel):
     """A sentence on the cells that `testbed grid` was asked for, but does not have."""
     reach: Annotated[list[str], Field(max_length=MAX_CELLS)] = []
     """Sentences on what the load does not reach, and on what the map cannot tell."""
+    offers: Annotated[list[str], Field(max_length=MAX_CELLS)] = []
+    """Sentences on the cells that it would have on request."""
     is_shallow: bool = False
     """Whether the load reaches no tier behind the first, and the user has not accepted that."""
 
@@ -167,4 +173,4 @@ class GridResults(BaseModel):
         lack = next((shard.lack for shard in shards if shard.lack), "")
         mapped = max(shards, key=lambda shard: (shard.is_shallow, len(shard.reach)), default=cls())
         cells = list(best.values())[:MAX_CELLS]
-        return cls(cells=cells, gap=gap, lack=lack, reach=mapped.reach, is_shallow=mapped.is_shallow)
+        return mapped.model_copy(update={"cells": cells, "gap": gap, "lack": lack})

@@ -17,6 +17,8 @@ from .columns.column import GridCell
 from .grid_results import CellState
 
 LONGEST_FAULT_MS = 120_000
+CRASH_FACTOR = 4
+"""A crash ends as soon as it is repaired, so its repeat can wait much longer for a slow restart."""
 LATE_MARGIN = 1.25
 """A fault that began only after its planned end is repeated for at least so many times that delay."""
 
@@ -68,4 +70,12 @@ def needed_stretch(progress: CellProgress, usual: FaultPlan) -> int:
     late_s = max([0.0, *(episode.outcome.site.late_s for episode in progress.void)])
     needed_ms = min(1000 * LATE_MARGIN * late_s, LONGEST_FAULT_MS)  # a node's records may claim any delay
     missed_lengths = max((int(needed_ms // fault.for_ms) for fault in usual.faults), default=0)
+    if undecided and _is_one_crash(usual, progress.space):
+        longest = max(LONGEST_FAULT_MS // usual.faults[0].for_ms, 1)
+        return min(int(CRASH_FACTOR ** len(undecided)), longest) + missed_lengths
     return 1 + len(undecided) + missed_lengths
+
+
+def _is_one_crash(plan: FaultPlan, space: Space) -> bool:
+    names = [fault.variant for fault in plan.faults]
+    return len(names) == 1 and space.choices[names[0]].kind.crashes(space.params(names[0]))

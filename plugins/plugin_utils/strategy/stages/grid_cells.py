@@ -20,7 +20,7 @@ from ..grid.columns.column import GridCell
 from ..grid.full_measure import next_measuring_run
 from ..grid.grid_results import FAILURES_TO_BREAK, CellResult
 from ..grid.repeats import CellRun
-from ..redeploying import redeploys
+from ..redeploying import runs_playbooks
 from ..space import Space
 from ..trial import Trial
 from .boots import Boots
@@ -42,6 +42,7 @@ class _Turn(IntEnum):
 
 class _Rank(NamedTuple):
     stops_other_labs: bool
+    comes_last: bool
     costs_playbooks: bool
     turn: _Turn
     urgency: int
@@ -82,6 +83,7 @@ class GridCells(Cells):
         hinted = [name for boot in self._boots.boots for name in boot.not_restarted]
         return _Rank(
             stops_other_labs=progress.suspect is not None and bool(run and run.options.runs_alone),
+            comes_last=cell.column.comes_last,
             costs_playbooks=self._boots.resets_need_playbooks and self._causes_reset(cell, run),
             turn=turn,
             urgency=cell.column.urgency(cell, self._space) if turn == _Turn.LIKELY else 0,
@@ -168,7 +170,7 @@ class GridCells(Cells):
         budget = self._budget
         run_s = budget.cost_s(plan)
         for fault in plan.faults:
-            if budget.playbook_s and redeploys(self._space.choices[fault.variant].variant):
+            if budget.playbook_s and runs_playbooks(self._space.choices[fault.variant].variant):
                 run_s += budget.playbook_s - fault.for_ms / 1000
         if has_reset and self._boots.resets_need_playbooks:
             return run_s + max(budget.reset_s, INITIAL_RESET_S + budget.playbook_s)

@@ -7,7 +7,9 @@ from __future__ import annotations
 import base64
 import hashlib
 import json
+import re
 import secrets
+import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
@@ -18,6 +20,7 @@ from cryptography import x509
 from cryptography.exceptions import UnsupportedAlgorithm
 
 from .authority import LIFETIME, Issuer, end_of
+from .challenges import Checked
 from .messages import Answer, Request, is_host_name, json_answer
 
 DIRECTORY = {
@@ -30,12 +33,17 @@ DIRECTORY = {
 }
 CHALLENGE_TYPES = ("http-01", "dns-01", "tls-alpn-01")
 ANSIBLE_AGENT = "ansible-httpget"
+DNS_PLUGIN = re.compile(r"Authenticator/\S*dns", re.IGNORECASE)
+"""certbot names its plugin in its User-Agent."""
 MAX_NAMES_IN_ORDER = 100
 MAX_REMEMBERED = 2000
 ORDER_LIFETIME = timedelta(days=7)
 RENEWAL_WINDOW = timedelta(days=2)
 # The members of a public key that its thumbprint covers (RFC 7638).
 KEY_MEMBERS = ("crv", "e", "kty", "n", "x", "y")
+
+Check = Callable[[str, str, str, str], Checked]
+"""Asks for a challenge, given its type, its name, its token, and the address that has ordered it."""
 
 
 class Problem(Exception):
@@ -57,13 +65,31 @@ class Order:
     answered_by: dict[str, str] = field(default_factory=dict)
     """The type of the challenge that the client has chosen for a name."""
     chain: str = ""
+    caller: str = ""
+    agent: str = ""
+    wall_s: float = field(default_factory=time.time)
+    checked: dict[str, Checked] = field(default_factory=dict)
+    """By name, the result of a challenge that was really asked for."""
+
+    @property
+    def problem(self) -> str:
+        """Why a challenge has failed; empty if none has."""
+        return next((result.problem for result in self.checked.values() if result.problem), "")
 
     @property
     def status(self) -> str:
         """Its status in ACME's words."""
         if self.chain:
             return "valid"
+        if self.problem:
+            return "invalid"
         return "pending" if self.pending else "ready"
+
+    def status_of(self, name: str) -> str:
+        """Return the status of one name's challenge."""
+        if self.checked.get(name, Checked()).problem:
+            return "invalid"
+        return "pending" if name in self.pending else "valid"
 
 
 @dataclass(frozen=True)
@@ -80,11 +106,14 @@ class _Call:
 
 
 class Acme:
-    """An ACME server that grants every order, and checks no signature, nonce or challenge.
+    """An ACME server that checks no signature or nonce, and usually no challenge.
 
     An order is authorised at once, so that no client calls its DNS provider. Ansible's modules then return no
     challenge, which breaks a task that takes one for granted. So they can get a challenge, and any answer to
     it is accepted.
+
+    While it has a `check`, as in a rehearsal, each order gets a challenge that is really asked for. Only an
+    order that needs DNS is still authorised at once.
 
     Accounts and orders live in memory. An account that the server does not know is valid, so a client can go
     on after a restart, or with an account of the real authority. The caller serves one request at a time.
@@ -96,6 +125,7 @@ class Acme:
         self._issuer = issuer
         self._on_order = on_order
         self._challenges_ansible = challenges_ansible
+        self.check: Check | None = None
         self._contacts: dict[str, Any] = {}
         self._orders: dict[str, Order] = {}
         self._resources: dict[str, Callable[[_Call], Answer]] = {
@@ -112,6 +142,11 @@ class Acme:
             "key-change": self._agree,
             "revoke-cert": self._agree,
         }
+
+    @property
+    def orders(self) -> list[Order]:
+        """The latest orders."""
+        return list(self._orders.values())
 
     def answer(self, request: Request) -> Answer:
         """Return the answer to any request."""
@@ -172,13 +207,17 @@ class Acme:
             raise Problem(400, "malformed", f"an order has from 1 to {MAX_NAMES_IN_ORDER} names")
         number = secrets.token_hex(16)
         order = Order(names, pending=set(names) if self._needs_challenge(call.request, names) else set())
+        order.caller = call.request.caller
+        order.agent = call.request.agent
         _remember(self._orders, number, order)
         self._on_order(names, call.request.caller)
         return self._describe_order(call, number, 201)
 
     def _needs_challenge(self, request: Request, names: Sequence[str]) -> bool:
         needs_dns = any(name.startswith("*.") for name in names)
-        return self._challenges_ansible and request.agent == ANSIBLE_AGENT and not needs_dns
+        if request.agent == ANSIBLE_AGENT:
+            return self._challenges_ansible and not needs_dns
+        return self.check is not None and not (needs_dns or DNS_PLUGIN.search(request.agent))
 
     def _find_order(self, call: _Call) -> Order:
         if call.arguments[0] not in self._orders:
@@ -208,7 +247,7 @@ class Acme:
         kinds = [order.answered_by[name]] if name in order.answered_by else CHALLENGE_TYPES
         content: dict[str, Any] = {
             "identifier": _identifier(name.removeprefix("*.")),
-            "status": "pending" if name in order.pending else "valid",
+            "status": order.status_of(name),
             "expires": _stamp(datetime.now(UTC) + ORDER_LIFETIME),
             "challenges": [self._describe_challenge(call, name, kind) for kind in kinds],
         }
@@ -227,25 +266,30 @@ class Acme:
         if name in order.pending:
             order.pending.remove(name)
             order.answered_by[name] = kind
+            if self.check and kind != "dns-01":
+                order.checked[name] = self.check(kind, name, _token(number, name), order.caller)
         link = f'<{call.url("authz", number, int(place))}>;rel="up"'
         return json_answer(200, self._describe_challenge(call, name, kind), Link=link)
 
-    def _describe_challenge(self, call: _Call, name: str, kind: str) -> dict[str, str]:
+    def _describe_challenge(self, call: _Call, name: str, kind: str) -> dict[str, Any]:
         number = call.arguments[0]
         order = self._orders[number]
-        challenge = {
+        challenge: dict[str, Any] = {
             "type": kind,
             "url": call.url("chall", number, order.names.index(name), kind),
-            "status": "pending" if name in order.pending else "valid",
-            "token": _encode(hashlib.sha256(f"{number}/{name}".encode()).digest()),
+            "status": order.status_of(name),
+            "token": _token(number, name),
         }
-        if name not in order.pending:
+        if challenge["status"] == "invalid":
+            detail = order.checked[name].problem
+            challenge["error"] = {"type": "urn:ietf:params:acme:error:unauthorized", "detail": detail}
+        if challenge["status"] == "valid":
             challenge["validated"] = _stamp(datetime.now(UTC))
         return challenge
 
     def _finalize(self, call: _Call) -> Answer:
         order = self._find_order(call)
-        if order.pending:
+        if order.pending or order.problem:
             raise Problem(403, "orderNotReady", "a challenge has not been answered")
         try:
             request = x509.load_der_x509_csr(_decode(call.payload["csr"]))
@@ -271,6 +315,10 @@ class Acme:
         start = end - LIFETIME / 3
         window = {"start": _stamp(start), "end": _stamp(start + RENEWAL_WINDOW)}
         return json_answer(200, {"suggestedWindow": window}, **{"Retry-After": "21600"})
+
+
+def _token(order_number: str, name: str) -> str:
+    return _encode(hashlib.sha256(f"{order_number}/{name}".encode()).digest())
 
 
 def _ordered_name(identifier: Mapping[str, str]) -> str:
@@ -313,5 +361,5 @@ def _decode(text: str) -> bytes:
     return base64.urlsafe_b64decode(f"{text}==")
 
 
-def _stamp(time: datetime) -> str:
-    return time.strftime("%Y-%m-%dT%H:%M:%SZ")
+def _stamp(instant: datetime) -> str:
+    return instant.strftime("%Y-%m-%dT%H:%M:%SZ")

@@ -18,6 +18,8 @@ LIFETIME = timedelta(days=90)
 AUTHORITY_LIFETIME = timedelta(days=7300)
 OWN_LIFETIME = timedelta(days=730)
 BACKDATING = timedelta(hours=1)
+TIME_LEFT = timedelta(days=2)
+"""That of an aged certificate."""
 RANDOM_SERIAL_BITS = 96
 MAX_COMMON_NAME = 64
 
@@ -50,6 +52,19 @@ class Issuer:
         """Return the chain for the key of a request, in PEM format."""
         return self._chain(names, request, LIFETIME)
 
+    @property
+    def name(self) -> str:
+        """The common name by which its certificates name it."""
+        return str(self._certificate.subject.get_attributes_for_oid(x509.NameOID.COMMON_NAME)[0].value)
+
+    def has_issued(self, certificate: x509.Certificate) -> bool:
+        """Return whether a certificate names this issuer."""
+        return certificate.issuer == self._certificate.subject
+
+    def aged(self, certificate: x509.Certificate) -> x509.Certificate:
+        """Return a certificate with the same names and the same key, which is due for its renewal."""
+        return self._certificate_for(names_in(certificate), certificate, LIFETIME, age=LIFETIME - TIME_LEFT)
+
     def server_identity(self, host: str) -> str:
         """Return a chain and its key, with which the stand-in itself can answer for a host."""
         key = _new_key()
@@ -59,8 +74,17 @@ class Issuer:
     def _chain(
         self, names: Sequence[str], request: x509.CertificateSigningRequest, lifetime: timedelta
     ) -> str:
+        return f"{_pem(self._certificate_for(names, request, lifetime))}\n{_pem(self._certificate)}"
+
+    def _certificate_for(
+        self,
+        names: Sequence[str],
+        request: x509.CertificateSigningRequest | x509.Certificate,
+        lifetime: timedelta,
+        age: timedelta = BACKDATING,
+    ) -> x509.Certificate:
         builder = _builder(
-            _name(names[0]), self._certificate.subject, self._key, lifetime, is_authority=False
+            _name(names[0]), self._certificate.subject, self._key, lifetime, is_authority=False, age=age
         )
         builder = builder.public_key(request.public_key())
         for extension in (
@@ -69,7 +93,17 @@ class Issuer:
             x509.ExtendedKeyUsage([x509.oid.ExtendedKeyUsageOID.SERVER_AUTH]),
         ):
             builder = builder.add_extension(extension, critical=False)
-        return f"{_pem(builder.sign(self._key, hashes.SHA256()))}\n{_pem(self._certificate)}"
+        return builder.sign(self._key, hashes.SHA256())
+
+
+def names_in(certificate: x509.Certificate) -> list[str]:
+    """Return the names that a certificate is for, in its own order."""
+    names = []
+    for extension in certificate.extensions:
+        if isinstance(extension.value, x509.SubjectAlternativeName):
+            names += [str(name.value) for name in extension.value]
+    common = certificate.subject.get_attributes_for_oid(x509.NameOID.COMMON_NAME)
+    return names or [str(part.value) for part in common]
 
 
 def end_of(serial_number: int) -> datetime | None:
@@ -102,9 +136,10 @@ def _builder(
     issuer_key: ec.EllipticCurvePrivateKey,
     lifetime: timedelta,
     is_authority: bool,
+    age: timedelta = BACKDATING,
 ) -> x509.CertificateBuilder:
     """Return a certificate without its key. Python 3.13 insists on the key identifiers and usages."""
-    start = datetime.now(UTC).replace(microsecond=0) - BACKDATING
+    start = datetime.now(UTC).replace(microsecond=0) - age
     end = start + lifetime
     serial_number = int(end.timestamp()) << RANDOM_SERIAL_BITS | secrets.randbits(RANDOM_SERIAL_BITS)
     usage = x509.KeyUsage(

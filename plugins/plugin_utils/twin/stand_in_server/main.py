@@ -81,6 +81,8 @@ def _reload_name_server() -> None:
 def _answer_controller(services: Services, request: Request) -> Answer:
     if request.path == "/settle":
         services.settle()
+    if request.path.startswith("/check/"):
+        services.check_challenges(int(request.path.removeprefix("/check/")))
     return json_answer(200, services.report())
 
 

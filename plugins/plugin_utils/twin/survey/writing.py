@@ -52,6 +52,7 @@ title: {name}
 {units}
 {load}
 longest_outage: 5s # FILL IN: what one crash, cut or reboot may cost
+rehearse: true # the grid also runs your jobs, renews your certificates, and replaces hosts
 # restarts: true # a crashed service must come back by itself
 # FILL IN: each check lists what it finds
 # eventually:

@@ -8,7 +8,16 @@ A column with a single fault needs neither: its fault type lists it among its `c
 from __future__ import annotations
 
 from .....module_utils.fault import fault_class, fault_kinds
-from .....module_utils.fault_variant import AT_A_CALL, COLD, FROM_PEERS, ISOLATES, Cell
+from .....module_utils.fault_variant import (
+    AT_A_CALL,
+    CERTIFICATES,
+    COLD,
+    FROM_PEERS,
+    ISOLATES,
+    JOBS,
+    REPLACEMENT,
+    Cell,
+)
 from .at_a_call import AtACall
 from .boot_without_network import BootWithoutNetwork
 from .cold_start import ColdStart
@@ -17,6 +26,7 @@ from .cut_from_peers import CutFromPeers
 from .cut_off import CutOff
 from .no_fault import NoFault
 from .playbooks import Playbooks, PlaybooksAfterFailover, PlaybooksAfterReboot
+from .rehearsals import OfAllHosts, Replaced
 from .rolling_partition import RollingPartition
 from .single_fault import SingleFault
 
@@ -28,7 +38,15 @@ COLUMNS: tuple[Column, ...] = (
     RollingPartition(),
     BootWithoutNetwork(),
 )
-_BY_PART = {ISOLATES: CutOff, FROM_PEERS: CutFromPeers, COLD: ColdStart, AT_A_CALL: AtACall}
+_BY_PART = {
+    ISOLATES: CutOff,
+    FROM_PEERS: CutFromPeers,
+    COLD: ColdStart,
+    AT_A_CALL: AtACall,
+    JOBS: OfAllHosts,
+    CERTIFICATES: OfAllHosts,
+    REPLACEMENT: Replaced,
+}
 """The single faults that differ from the usual, by the `part` that their variant plays."""
 
 

@@ -104,6 +104,8 @@ class Column(ABC):
     """Whether its cells take much longer than a single fault, so that none should be left for the end."""
     runs_playbooks = False
     """Whether its cells need a reset and fill the machine, so that only one runs at a time."""
+    comes_last = False
+    """Whether its cells are so slow that all others go first."""
 
     @property
     def stored_title(self) -> str:
@@ -119,7 +121,9 @@ class Column(ABC):
         usual = self.timetable(space)
         times = usual._replace(for_ms=stretch * usual.for_ms, after_ms=stretch * usual.after_ms)
         if within_ms := self.time_to_serve_ms(cell, space):
-            times = _single_point_timetable(cell, usual, within_ms, stretch, space)
+            # Nothing can take over, so the fault is short. The tail ends once the site serves again.
+            after_ms = within_ms + round(1000 * CALM_S) + MIN_AFTER_MS
+            times = usual._replace(for_ms=stretch * MIN_FAULT_MS, after_ms=after_ms)
         faults = []
         at_ms = times.before_ms
         for number, hit in enumerate(cell.hits, 1):
@@ -159,6 +163,10 @@ class Column(ABC):
         """Return whether a grid should extend the cell's fault until another host has taken over."""
         return False
 
+    def offers(self, space: Space) -> Iterator[str]:
+        """Yield a sentence on each cell that it would have if the user asked for it."""
+        yield from ()
+
     def wants_a_reset(self, space: Space) -> bool:
         """Return whether its verdict waits for one more reset of the site, in any cell."""
         return False
@@ -174,17 +182,6 @@ class Column(ABC):
     def notes_on(self, outcome: Outcome) -> list[str]:
         """Return what a cell says after its cost, each in a few words."""
         return []
-
-
-def _single_point_timetable(
-    cell: GridCell, usual: Timetable, within_ms: int, stretch: int, space: Space
-) -> Timetable:
-    """Return a short fault, as nothing can take over, and a tail that ends once the site serves again."""
-    for_ms = stretch * MIN_FAULT_MS
-    name = cell.hits[-1].variant
-    if stretch > 1 and space.choices[name].kind.crashes(space.params(name)):  # its unit was still starting
-        for_ms = max(for_ms, within_ms)
-    return Timetable(usual.before_ms, for_ms, within_ms + round(1000 * CALM_S) + MIN_AFTER_MS)
 
 
 def variant_for(part: str, space: Space) -> str:

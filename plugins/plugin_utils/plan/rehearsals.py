@@ -1,0 +1,109 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Plan the actions that are rehearsals. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from ...module_utils.cluster_view import ClusterView
+from ...module_utils.fault_variant import CERTIFICATES, REPLACEMENT
+from ...module_utils.faults.action import REDEPLOY
+from ...module_utils.mistake import Mistake
+from ...module_utils.values import not_among
+from ..records.plan import Plan
+from ..records.plan_faults import PlannedRehearsal
+from ..scenario.conditions import Condition
+from ..scenario.schedule import Span
+from ..system.actions import PLAYBOOK_TIMEOUT_S, PlaybookAction
+from ..system.rehearse import Rehearse, Replacement, StepCommand
+from .playbooks import controller_fault
+from .promises import promises_of, replacements, single_points
+
+Entry = dict[str, Any]
+OWN_TIME_S = 1800.0
+"""The limit of a rehearsal, besides those of the user's steps."""
+STEPS = ("renew", "backup", "deploy", "restore")
+
+
+def rehearsal_fault(
+    fault_id: str, span_s: Span, condition: Condition, cluster: ClusterView, earlier: Sequence[Entry]
+) -> Entry:
+    """Return a fault that the controller carries out, and whose end is only a limit; raises ValueError."""
+    system = condition.params["of"]
+    kind = condition.params["rehearsal"]
+    if any("rehearsal" in other for other in earlier):
+        raise Mistake("name", given="a second rehearsal", allowed="one in a scenario")
+    targets = cluster.members(system)
+    if kind == REPLACEMENT:
+        targets = [_replaced_host(condition, targets)]
+    elif condition.nodes is not None:
+        raise Mistake(
+            "nodes", given=f"for {condition.params['name']}", allowed="none, as all hosts take part"
+        )
+    fault = controller_fault(fault_id, span_s, condition.model_copy(update={"nodes": None}), cluster, earlier)
+    return fault | {"targets": targets, "rehearsal": declared_rehearsal(kind, system, targets[0], cluster)}
+
+
+def _replaced_host(condition: Condition, members: Sequence[str]) -> str:
+    if not (isinstance(condition.nodes, list) and len(condition.nodes) == 1):
+        raise Mistake("nodes", given="no single name", allowed="one host, such as [db1]")
+    if condition.nodes[0] not in members:
+        raise not_among("nodes", condition.nodes[0], members)
+    return str(condition.nodes[0])
+
+
+def has_peers(host: str, system: str, cluster: ClusterView) -> bool:
+    """Return whether other hosts have each tier of a host, so that its data should survive with them."""
+    tiers = [tier for tier in cluster.layout(system).services if host in tier.nodes]
+    return host not in single_points(system, cluster) and all(len(tier.nodes) > 1 for tier in tiers)
+
+
+def declared_rehearsal(kind: str, system: str, host: str, cluster: ClusterView) -> Entry:
+    """Return the `rehearsal` of a planned fault, with the steps of `system.yml`; raises ValueError."""
+    rehearse = promises_of(system, cluster).rehearse or Rehearse()
+    if kind == CERTIFICATES and rehearse.renew:
+        return {"kind": kind, "renew": _step(rehearse.renew, system, host, cluster)}
+    if kind != REPLACEMENT:
+        return {"kind": kind}
+    own = replacements(system, cluster).get(host, Replacement())
+    redeploy = cluster.actions[system][REDEPLOY]
+    if not (own.deploy or "playbook" in redeploy):
+        raise Mistake("rehearse.replacement", "needs `deploy`, as the action redeploy is no playbook")
+    steps = {
+        "backup": own.backup,
+        "deploy": own.deploy or PlaybookAction.model_construct(**redeploy),
+        "restore": own.restore,
+    }
+    return {
+        "kind": kind,
+        **{name: _step(step, system, host, cluster) for name, step in steps.items() if step},
+        "kept_folder": own.kept_folder or "",
+        "is_promised": own.rejoins or bool(own.backup) or not has_peers(host, system, cluster),
+    }
+
+
+def _step(step: StepCommand | PlaybookAction, system: str, host: str, cluster: ClusterView) -> Entry:
+    if isinstance(step, PlaybookAction):
+        return {"limit_s": step.timeout, "playbook": {"files": step.playbook, "arguments": step.arguments}}
+    nodes = cluster.layout(system).nodes_named("in", step.in_) or [host]
+    return {"limit_s": PLAYBOOK_TIMEOUT_S, "command": step.arguments, "nodes": nodes}
+
+
+def time_limit_s(rehearsal: Entry) -> float:
+    """Return for how long a rehearsal may go on."""
+    return OWN_TIME_S + sum(float(rehearsal[name]["limit_s"]) for name in STEPS if name in rehearsal)
+
+
+def undeclared_rehearsals(plan: Plan, cluster: ClusterView) -> Iterator[Mistake]:
+    """Yield each rehearsal of a saved plan that the cluster and `system.yml` would not plan in this way."""
+    system = plan.scenario.system
+    for place, fault in enumerate(plan.faults):
+        if fault.rehearsal is None:
+            continue
+        kind = cluster.actions.get(system, {}).get(str(fault.params.get("name")), {}).get("rehearsal")
+        declared = kind and fault.targets and declared_rehearsal(kind, system, fault.targets[0], cluster)
+        if not declared or fault.rehearsal != PlannedRehearsal.model_validate(declared):
+            allowed = "that of a twin in containers, with the steps of its system.yml"
+            yield Mistake(f"faults[{place}].rehearsal", given=fault.rehearsal.kind, allowed=allowed)

@@ -1,0 +1,219 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Replace one host of a twin under load: back it up, give it a new disk, set it up, and restore it."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Iterator
+
+from ....module_utils.lab.paths import LabPaths
+from ....module_utils.paths import STATE
+from ....module_utils.power.new_disk import can_replace, replace_host
+from ....module_utils.words import listed
+from ...engine.looking import WINDOW_S, Cartographer
+from ...engine.returning import Serving, missing_parts
+from ...plan.programs import store_of
+from ...records.judgement import BACKUP_FAILED, NOT_REPLACED, SECOND_CLUSTER
+from ...records.plan_faults import PlannedRehearsal, PlannedStep
+from ...records.plan_site import CALM_S
+from ...records.playbook_runs import read_playbook_runs
+from ...records.rehearsal import Item, Rehearsal, Status
+from ...records.site_map import RunMaps
+from ...report.words import took
+from .job_runner import JobRunner, Stopped
+from .steps import StepResult, run_step
+
+KEPT = STATE / "kept-folder.tar"
+"""The new disk takes the testbed's own folders over."""
+COPY_S = 600.0
+RETURN_S = 120.0
+"""A host that has been set up gets this long to rejoin its peers and to serve."""
+HOPELESS_S = 15.0
+"""The same if its playbooks have failed, or systemd has given up on a unit."""
+
+
+class Replacing:
+    """The replacement of one host. Any method raises Stopped, LabError or OSError.
+
+    A failed step is a finding only if the plan promises the host's return. Lost writes are left to the judge.
+    """
+
+    def __init__(self, runner: JobRunner, paths: LabPaths, planned: PlannedRehearsal, record: Rehearsal):
+        self._runner = runner
+        self._paths = paths
+        self._planned = planned
+        self._record = record
+        self._run = runner.rehearsing.run
+        self._host = runner.rehearsing.fault.targets[0]
+
+    def items(self) -> Iterator[Item]:
+        """Take the steps in turn, and yield what they have shown."""
+        planned = self._planned
+        if not can_replace(self._paths, self._host):
+            self._record.words = "not checked"
+            yield self._unchecked(
+                "The twin has no copy from before its playbooks; run `testbed down` and `up`."
+            )
+            return
+        backup_s = self._runner.now_s()
+        if not (result := self._back_up()).has_succeeded:
+            yield self._of_step("backup", result, BACKUP_FAILED)
+            return
+        replaced_s = self._record.replaced_s = self._runner.now_s()
+        self._record.write(self._run.folder)
+        replace_host(self._paths, self._host)
+        name, result = self._set_up()
+        if planned.backup:
+            self._record.unsaved_s = (backup_s, self._runner.now_s())
+        lack = self._await_return(RETURN_S if result.has_succeeded else HOPELESS_S)
+        back_s = self._runner.now_s() - CALM_S - replaced_s
+        if result.obstacle or not (planned.is_promised or (result.has_succeeded and not lack)):
+            self._record.left_out = [self._host]
+        if not result.has_succeeded:
+            yield self._of_step(name, result, NOT_REPLACED)
+        else:
+            yield self._of_return(lack, back_s)
+        if second := self._second_cluster():
+            self._record.words = "second cluster"
+            yield second
+        if not self._run.plan.checks_data:
+            self._record.words += ", no data checked"
+            yield self._unchecked(
+                f"No data of {self._host} was checked. For that, add a store as a load, or a check."
+            )
+
+    def _back_up(self) -> StepResult:
+        result = self._step("backup", self._planned.backup)
+        if not (result.has_succeeded and self._planned.kept_folder):
+            return result
+        return self._tar("--create", "--directory=/", "--", self._planned.kept_folder.strip("/"))
+
+    def _set_up(self) -> tuple[str, StepResult]:
+        """Return the name and the result of the last step that has run."""
+        result = self._step("deploy", self._planned.deploy)
+        if not result.has_succeeded:
+            return "deploy", result
+        if (
+            self._planned.kept_folder
+            and not (copied := self._tar("--extract", "--directory=/")).has_succeeded
+        ):
+            raise Stopped(f"the kept folder was not put back: {copied.log or copied.obstacle}")
+        return "restore", self._step("restore", self._planned.restore)
+
+    def _step(self, name: str, step: PlannedStep | None) -> StepResult:
+        variables = json.dumps({"testbed_replaced_host": self._host})
+        return run_step(name, step, self._runner, ["-e", variables]) if step else StepResult()
+
+    def _tar(self, *arguments: str) -> StepResult:
+        step = PlannedStep(limit_s=COPY_S, command=["tar", f"--file={KEPT}", *arguments], nodes=[self._host])
+        return run_step("kept_folder", step, self._runner)
+
+    def _await_return(self, limit_s: float) -> str:
+        """Wait until the site has all that it had, and serves; returns what it still lacks."""
+        plan = self._run.plan
+        maps = RunMaps.read(self._run.folder)
+        if maps is None:
+            raise Stopped("the site has no map")
+        cartographer = Cartographer.of_plan(plan, self._runner.rehearsing.hosts)
+        serving = Serving(self._run)
+        began_s = time.monotonic()
+        while True:
+            now = cartographer.sockets(WINDOW_S if plan.site.has_peers else 0.0)
+            missing = next(missing_parts(maps.before, now, plan.site.peer_groups, plan.site.accepted), None)
+            lack = next(iter(now.problems.values()), missing.missing if missing else "")
+            if not serving.has_served_since(self._record.replaced_s or 0.0):
+                lack = lack or "the requests fail"
+            is_abandoned = any(now.abandoned.values())
+            if not lack or time.monotonic() - began_s >= (
+                min(HOPELESS_S, limit_s) if is_abandoned else limit_s
+            ):
+                return lack
+            self._runner.pause(0.5)
+
+    def _of_return(self, lack: str, back_s: float) -> Item:
+        if not lack:
+            self._record.words = f"serves after {took(back_s)}"
+            return Item(
+                name=self._host, status=Status.PASSED, sentence=f"The new {self._host} {self._record.words}."
+            )
+        self._record.words = "does not serve" if self._planned.backup else "does not rejoin"
+        sentence = f"The new {self._host} {self._record.words}: {lack.removesuffix('.')}."
+        deploy = self._planned.deploy
+        where = deploy.playbook.files[:1] if deploy and deploy.playbook else []
+        return self._failure(sentence, NOT_REPLACED, StepResult(where=where))
+
+    def _of_step(self, name: str, result: StepResult, kind: str) -> Item:
+        subject = {"backup": "The backup of", "deploy": "Setting up the new", "restore": "The restore of"}[
+            name
+        ]
+        if result.obstacle:
+            self._record.words = "not checked"
+            return self._unchecked(f"{subject} {self._host} was not checked: {result.obstacle}.")
+        self._record.words = f"{name} failed"
+        item = self._failure(f"{subject} {self._host} fails: {result.failure}.", kind, result)
+        if name == "restore" and not self._planned.kept_folder:
+            item.why = [f"A backup that lies only on {self._host} is lost with its disk."]
+        return item
+
+    def _failure(self, sentence: str, kind: str, result: StepResult) -> Item:
+        if not self._planned.is_promised:
+            return self._unchecked(f"{sentence} That is judged only under `rejoins`.")
+        title = (
+            f"The backup of {self._host} fails"
+            if kind == BACKUP_FAILED
+            else f"{self._host} cannot be replaced"
+        )
+        return Item(
+            name=self._host, status=Status.FAILED, sentence=sentence, hosts=[self._host], kind=kind, title=title,
+            log=result.log, where=list(result.where),
+        )  # fmt: skip
+
+    def _unchecked(self, sentence: str) -> Item:
+        return Item(name=self._host, status=Status.NOT_CHECKED, sentence=sentence, hosts=[self._host])
+
+    def _second_cluster(self) -> Item | None:
+        """Return the finding that the new host takes writes, but lacks one that a peer has."""
+        plan = self._run.plan
+        peers = [node for group in plan.site.groups if self._host in group.nodes for node in group.nodes]
+        peers = [node for node in dict.fromkeys(peers) if node != self._host]
+        for place in range(len(plan.store_writers)) if peers and not self._planned.backup else ():
+            if self._has_first_write(place, self._host) is False:
+                having = [peer for peer in peers if self._has_first_write(place, peer)]
+                if having:
+                    return self._founded(having)
+        return None
+
+    def _has_first_write(self, place: int, host: str) -> bool | None:
+        """Return whether a host's own server has the first write of a load; None if it takes no write."""
+        group = self._run.plan.store_writers[place]
+        question = {
+            "run": self._run.name,
+            "store": store_of(self._run.name, group[0]),
+            "generators": [part.generator for part in group],
+            "address": next(node.address for node in self._run.plan.nodes if node.name == host),
+        }
+        has_first = (
+            self._runner.rehearsing.hosts.by_name[group[0].host]
+            .ask_in_turn("ask_server", question)
+            .get("has_first")
+        )
+        return has_first if isinstance(has_first, bool) else None
+
+    def _founded(self, peers: list[str]) -> Item:
+        host = self._host
+        played = read_playbook_runs(self._run.folder, []).values()
+        tasks = [task for run in played for task in run.having("changed")]
+        of_peers = {task.place for run in played for task in run.tasks if task.host != host}
+        own = [task.place for task in tasks if task.host == host and task.place not in of_peers]
+        return Item(
+            name=host,
+            status=Status.FAILED,
+            hosts=[host],
+            kind=SECOND_CLUSTER,
+            title=f"The new {host} founds a second cluster",
+            sentence=f"The new {host} takes writes, but lacks the earlier ones, which {listed(peers)} still have.",
+            why=["Its playbooks treat it as the first host of a new cluster."],
+            where=[f"{place} ran only on {host}" for place in list(dict.fromkeys(own))[:3]],
+        )
