@@ -39,7 +39,11 @@ AFTER_CANARY_S = 3.0
 ALL_PATHS = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/snap/bin"
 USUAL_PATH = "/usr/bin:/bin"
 _LEFTOVER = re.compile(r"^\.|~$|\.(dpkg-\w+|rpm\w+|ucf-\w+|disabled|bak|orig|old|swp)$")
-_RUNS_A_FOLDER = re.compile(r"run-parts.*/etc/cron\.(hourly|daily|weekly|monthly|yearly)\b")
+_LEAVES_IT_TO_OTHERS = re.compile(
+    r"run-parts.*/etc/cron\.(hourly|daily|weekly|monthly|yearly)\b|/run/systemd/system\b"
+)
+"""A line that runs the scripts of a folder, or that does nothing where systemd has a timer for it."""
+_GUARD = re.compile(r"(?:^|[;&(]\s*)(?:test|\[\[?|command -v) [^;|]*&&")
 _NOT_FOUND = re.compile(r"([\w.-]+): (?:command )?not found")
 # A job waits for a random time so that not all hosts of the world call one server at once.
 SHORT_SLEEP = """#!/bin/sh
@@ -54,7 +58,7 @@ def cron_jobs() -> Iterator[Job]:
     blocker = "" if _daemon() else "no cron daemon runs"
     for table in _tables():
         lines = [line for line in cron_lines(_read(table)) if line.schedule != AT_BOOT]
-        lines = [line for line in lines if not _RUNS_A_FOLDER.search(line.rest)]
+        lines = [line for line in lines if not _LEAVES_IT_TO_OTHERS.search(line.rest)]
         names = [_name_of(table, line) for line in lines]
         for name, line in zip(names, lines):
             scripts = scripts_in(line.rest)
@@ -229,4 +233,6 @@ def _mistakes_in(command: str, line: CronLine, state: dict[str, Any]) -> dict[st
             return {"mistake": f"cron's PATH has no {Path(place).parent}, where {name} is"}
     if state.get("status") and re.search(r"(?<!\\)%", command):
         return {"mistake": "cron ends a command at the first % without a backslash"}
+    if state.get("status") == 1 and not state["output"] and _GUARD.search(command):
+        return {"obstacle": "a condition in its command may have skipped it, as one on the date does"}
     return {}

@@ -14,6 +14,7 @@ RANGES = ((0, 59), (0, 23), (1, 31), (1, 12), (0, 7))
 _VARIABLE = re.compile(r"""\s*(?P<name>[A-Za-z_]\w*)\s*=\s*(?P<quote>["']?)(?P<value>.*?)(?P=quote)\s*""")
 _JOB = re.compile(r"\s*(?P<schedule>@\S+|(?:\S+\s+){4}\S+)\s+(?P<rest>\S.*)")
 _PART = re.compile(r"(?:\*|(?P<first>\d+|[a-z]{3,9})(?:-(?P<last>\d+|[a-z]{3,9}))?)(?:/0*[1-9]\d*)?", re.I)
+_QUOTED = re.compile("'[^']*'" + '|"[^"]*"')
 _ANSIBLES_NAME = re.compile(r"#Ansible: (.+)")
 
 
@@ -81,7 +82,7 @@ def with_job_due(table: str, number: int, shell: str) -> str:
 def programs_of(command: str) -> list[str]:
     """Return the words of a shell command that seem to be programs."""
     programs = []
-    for part in re.split(r"[;&|`(){}]|\bthen\b|\bdo\b", command):
+    for part in re.split(r"[;&|`(){}]|\bthen\b|\bdo\b", _QUOTED.sub("''", command)):
         words = [word for word in part.split() if not re.match(r"\w+=|\d*[<>]", word)]
         programs += [word for word in words[:1] if re.fullmatch(r"[\w./-]*[A-Za-z][\w./-]*", word)]
     return programs

@@ -77,6 +77,8 @@ class Rehearsed(_Record):
     words: str
     notes: list[str] = []
     is_checked: bool = True
+    has_restored: bool = False
+    """Whether it has restored a backup, so that its words already have the outage."""
 
 
 class SiteFacts(_Record):

@@ -84,7 +84,10 @@ def _rehearsed(results: Results) -> Rehearsed | None:
         return None
     notes = [item.sentence for item in rehearsal.having(Status.NOT_CHECKED, Status.LISTED)]
     is_checked = not rehearsal.having(Status.NOT_CHECKED)
-    return Rehearsed(words=rehearsal.words, notes=notes[:MAX_NOTES], is_checked=is_checked)
+    has_restored = rehearsal.unsaved_s is not None
+    return Rehearsed(
+        words=rehearsal.words, notes=notes[:MAX_NOTES], is_checked=is_checked, has_restored=has_restored
+    )
 
 
 def _changed_answers(results: Results) -> str:

@@ -103,6 +103,8 @@ class Rank(NamedTuple):
     does_work: bool
     tiers: int
     survives_one_host: bool
+    is_web_site: bool
+    """It needs no login, so the first grid can start at once."""
     units: int
     has_fixed_port: bool
     writes: bool
@@ -191,6 +193,7 @@ def rank_of(candidate: Candidate, loaded: SiteMap | None, tier_of: Mapping[str, 
         does_work=not candidate.is_greeting,
         tiers=max(len({tier_of[end.host] for end in ends}), 1),
         survives_one_host=entrance.is_floating or client_fails_over,
+        is_web_site=candidate.is_http and entrance.port in USUAL_PORTS.values(),
         units=len({(tier_of[end.host], end.unit) for end in ends if end.unit}),
         has_fixed_port=not entrance.may_be_random,
         writes=not candidate.is_http,

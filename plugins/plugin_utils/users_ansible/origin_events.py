@@ -27,6 +27,7 @@ RUNS_CONTAINER = re.compile(
     r"\b(?:docker|podman) (?:container )?(?:run|create) [^;&|]*?--name[= ]['\"]?([\w.-]+)"
 )
 STARTS_PROJECT = re.compile(r"\b(?:docker|podman)[- ]compose (?:[^;&|]* )?up\b")
+CALLS_ACME_CLIENT = re.compile(r"(?:^|[\s/])(certbot|dehydrated|lego|acme\.sh|acme-tiny)\s")
 TRUE_WORDS = ("true", "yes", "on", "y", "t", "1")
 
 
@@ -101,6 +102,7 @@ def _effects(
         command = values.get("cmd") or ""
         line = command if isinstance(command, str) else " ".join(map(str, command))
         yield from (("ran", name) for name in RUNS_CONTAINER.findall(line))
+        yield from (("called", client) for client in CALLS_ACME_CLIENT.findall(line)[:1])
         if STARTS_PROJECT.search(line) and arguments.get("chdir"):
             yield "composed", str(arguments["chdir"])
 

@@ -20,6 +20,7 @@ from ...records.judgement import (
 )
 from ...records.kind import Kind
 from ...records.outage import FaultCost, Outage, ServingAgain, seconds_words
+from ..outcome import Rehearsed
 from ..plan_words import plan_words
 from ..promised_faults import is_exempt
 from ..space import Space
@@ -40,7 +41,7 @@ def cell_text(shown: Episode, alike: Sequence[Episode], column: Column, space: S
     notes = column.notes_on(outcome)
     failures = [kind for kind in outcome.failures if not (losses and Kind.read(kind).is_loss)]
     if rehearsed := outcome.site.rehearsed:
-        return _rehearsal_text(rehearsed.words, failures, losses, shown)
+        return _rehearsal_text(rehearsed, failures, losses, shown)
     if failures and failures[0] not in (OUTAGE, LATE_RETURN):  # what is down or wrong matters more
         return ", ".join([_failure_words(failures[0]), *losses, *notes])
     costs = _cost_words(shown, alike, column, space)
@@ -50,13 +51,13 @@ def cell_text(shown: Episode, alike: Sequence[Episode], column: Column, space: S
     return ", ".join([*parts, *notes, *_tolerated(shown, space)])
 
 
-def _rehearsal_text(words: str, failures: Sequence[str], losses: list[str], shown: Episode) -> str:
+def _rehearsal_text(rehearsed: Rehearsed, failures: Sequence[str], losses: list[str], shown: Episode) -> str:
     """Return a rehearsal's own words, with any other failure and any outage."""
     own = (BACKUP_FAILED, NOT_REPLACED, SECOND_CLUSTER, OUTAGE)
     others = [kind for kind in failures if not (kind in own or Kind.read(kind).is_rehearsed)]
-    cost = shown.outcome.site.cost
+    cost = None if rehearsed.has_restored else shown.outcome.site.cost
     outage = [f"{_failure_words(OUTAGE)} {_seconds([cost])}"] if cost and cost.longest_s else []
-    return ", ".join(filter(None, [words, *map(_failure_words, others[:1]), *losses, *outage]))
+    return ", ".join(filter(None, [rehearsed.words, *map(_failure_words, others[:1]), *losses, *outage]))
 
 
 def _return_words(served: ServingAgain, costs: list[str], shown: Episode, space: Space) -> list[str]:
@@ -64,6 +65,8 @@ def _return_words(served: ServingAgain, costs: list[str], shown: Episode, space:
     takes_away = space.takes_down(shown.plan.faults[0].variant) or any(
         space.choices[fault.variant].variant.is_promised for fault in shown.plan.faults
     )
+    if shown.outcome.site.stayed_down and not shown.outcome.failures:  # the testbed has started it
+        return [Kind(NOT_RESTARTED).short_words]
     if takes_away:
         return [served.words]
     return [*costs, served.words] if served.least_s or served.most_s is None else costs
@@ -108,10 +111,10 @@ def _tolerated(episode: Episode, space: Space) -> list[str]:
         notes.append(Doubt.CHANGED_ANSWERS.value)
     if site.was_still_stopping:
         notes.append("still stopping")
-    if site.stayed_down and not site.redeployed:  # playbooks may stop a unit on purpose
-        notes.append(Kind(NOT_RESTARTED).short_words)
     if site.serving_again:
         return notes
+    if site.stayed_down and not site.redeployed:  # playbooks may stop a unit on purpose
+        notes.append(Kind(NOT_RESTARTED).short_words)
     if any(is_exempt(fault, space) for fault in episode.plan.faults):
         notes.append("exempt")
     elif OUTAGE not in episode.outcome.failures and was_too_long(episode, space):

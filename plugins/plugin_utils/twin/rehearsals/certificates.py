@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import base64
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -13,8 +13,11 @@ from cryptography import x509
 from cryptography.hazmat.primitives.serialization import Encoding
 
 from ....module_utils.services import short_name
+from ....module_utils.words import listed
 from ...inputs.printable import printable
 from ..stand_in_server.authority import Issuer, names_in
+
+SHOWN_SERVERS = 3
 
 
 class Port(NamedTuple):
@@ -25,11 +28,15 @@ class Port(NamedTuple):
     server_name: str
     unit: str = ""
 
-    @property
-    def words(self) -> str:
-        """The port as the user reads it."""
-        unit = f" ({short_name(self.unit)})" if self.unit else ""
-        return f"port {self.number}{unit} on {self.host}"
+
+def port_words(ports: Sequence[Port]) -> str:
+    """Return some ports as the user reads them, such as `ports 143 and 993 of dovecot on mail1`."""
+    by_server: dict[str, list[str]] = {}
+    for port in sorted(ports):
+        unit = f" of {short_name(port.unit)}" if port.unit else ""
+        by_server.setdefault(f"{unit} on {port.host}", []).append(str(port.number))
+    parts = [f"{'ports' if own[1:] else 'port'} {listed(own)}{server}" for server, own in by_server.items()]
+    return listed([*parts[:SHOWN_SERVERS], "others"] if parts[SHOWN_SERVERS:] else parts)
 
 
 @dataclass

@@ -18,13 +18,14 @@ from ...records.kind import Kind, Source
 from ...records.origins import Origin
 from ...records.rehearsal import Item, Status
 from ..stand_in_report import Attempt
-from .certificates import Port, SiteCertificate
+from .certificates import Port, SiteCertificate, port_words
 from .site_jobs import JobRun, places_of
 from .steps import StepResult
 
 RENEWS_ITSELF = re.compile(r"(?i)caddy|certmagic|traefik|mod_md|nginx|angie")
 """The User-Agents of servers that renew by a timer of their own, which only a restart brings forward."""
 SHOWN = 3
+_ARCHIVED = re.compile(r"/archive/|/backup/|-\d{9,}\.")
 
 
 @dataclass
@@ -78,7 +79,9 @@ def renewal_item(renewal: Renewal, origins: Sequence[Origin]) -> Item:
         return _with(item, sentence=f"{name} was not checked: {obstacle}.")
     culprit = _culprit(renewal)
     title, sentence, why = _stale(renewal) if renewal.issued else _not_issued(renewal)
-    where = places_of(culprit.job, origins) if culprit else []
+    where = [*_places_of_ports(renewal, origins), *_places_of_client(renewal, origins)]
+    where += places_of(culprit.job, origins) if culprit else []
+    files = (f"{paths[0]} on {host}" for host, paths in renewal.certificate.paths.items())
     return _with(
         item,
         status=Status.FAILED,
@@ -88,7 +91,7 @@ def renewal_item(renewal: Renewal, origins: Sequence[Origin]) -> Item:
         sentence=sentence,
         why=why,
         log=_log(renewal, culprit),
-        where=first_few([*_stale_writers(renewal, origins), *where, *_other_places(renewal, origins)]),
+        where=first_few(where or files),
     )
 
 
@@ -106,13 +109,8 @@ def _success(renewal: Renewal) -> str:
     addresses = sorted({address for attempt in renewal.issued for address in attempt.answered_at})
     hosts = listed([renewal.host_names.get(address, address) for address in addresses])
     name = renewal.certificate.name
-    ports = _ports(renewal.certificate.ports)
+    ports = port_words(renewal.certificate.ports)
     return f"{name} was renewed. {hosts} answered its challenge, and it is new on {ports}."
-
-
-def _ports(ports: Sequence[Port]) -> str:
-    more = [f"{len(ports) - SHOWN} more"] if len(ports) > SHOWN else []
-    return listed([*(port.words for port in ports[:SHOWN]), *more])
 
 
 def _obstacle(renewal: Renewal) -> str:
@@ -166,9 +164,9 @@ def _stale(renewal: Renewal) -> tuple[str, str, list[str]]:
         list(dict.fromkeys(renewal.host_names.get(one.caller, "The controller") for one in renewal.issued))
     )
     verb = "serves" if len(renewal.stale_ports) == 1 else "serve"
-    sentence = f"{hosts} renewed {name}, but {_ports(renewal.stale_ports)} still {verb} the old one."
+    sentence = f"{hosts} renewed {name}, but {port_words(renewal.stale_ports)} still {verb} the old one."
     port = renewal.stale_ports[0]
-    if paths := renewal.stale_files.get(port.host):
+    if paths := _stale_copies(renewal, port.host):
         why = f"On {port.host}, {paths[0]} still has the old certificate."
     else:
         why = f"The files on {port.host} have the new certificate, but no job has reloaded its server."
@@ -189,22 +187,28 @@ def _log(renewal: Renewal, culprit: JobRun | None) -> str:
     return culprit.error_line if culprit and culprit.has_failed else ""
 
 
-def _stale_writers(renewal: Renewal, origins: Sequence[Origin]) -> list[str]:
-    """Return the tasks that wrote the files which a renewal has left behind."""
-    hosts = {port.host for port in renewal.stale_ports} if renewal.issued else set()
-    written = (one for one in origins if one.verb == "wrote" and one.host in hosts)
-    return [origin_line(one) for one in written if one.name in renewal.stale_files.get(one.host, ())]
+def _places_of_ports(renewal: Renewal, origins: Sequence[Origin]) -> list[str]:
+    """Return the task that wrote a stale port's own copy of the certificate, or else its settings."""
+    if not renewal.issued:
+        return []
+    port = renewal.stale_ports[0]
+    written = [one for one in origins if one.verb == "wrote" and one.host == port.host]
+    copies = [one for one in written if one.name in _stale_copies(renewal, port.host)]
+    folder = f"/etc/{re.split(r'[^a-z0-9]', port.unit)[0]}"
+    settings = [one for one in written if port.unit and one.name.startswith(folder)]
+    settings.sort(key=lambda one: not re.search(r"cert|ssl|tls", one.name))
+    return [origin_line(one) for one in (copies or settings)[:1]]
 
 
-def _other_places(renewal: Renewal, origins: Sequence[Origin]) -> list[str]:
-    """Return the user's step and the tasks that set the client up, or else a file with the certificate."""
-    paths = renewal.certificate.paths
-    own = (one for one in origins if one.host in paths and one.verb == "wrote")
-    places = [
-        origin_line(one) for one in own if re.search(r"letsencrypt|certbot|dehydrated|lego|acme", one.name)
-    ]
-    files = [f"{own_paths[0]} on {host}" for host, own_paths in paths.items()]
-    return [*(renewal.step.where if renewal.step else ()), *places] or files[:1]
+def _stale_copies(renewal: Renewal, host: str) -> list[str]:
+    """Return the files that have kept the old certificate, apart from a client's own archive."""
+    return [path for path in renewal.stale_files.get(host, ()) if not _ARCHIVED.search(path)]
+
+
+def _places_of_client(renewal: Renewal, origins: Sequence[Origin]) -> list[str]:
+    """Return the user's step, and the first task that has called a client of ACME."""
+    calls = [one for one in origins if one.host in renewal.certificate.paths and one.verb == "called"]
+    return [*(renewal.step.where if renewal.step else ()), *map(origin_line, calls[:1])]
 
 
 def renewal_words(items: Sequence[Item]) -> str:

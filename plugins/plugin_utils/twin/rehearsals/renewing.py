@@ -10,14 +10,13 @@ from typing import Annotated
 
 from pydantic import BaseModel, Field
 
-from ....module_utils.words import listed
 from ...engine.looking import Cartographer
 from ...records.rehearsal import Item, Status
 from ...records.site_map import Text
 from ..authorities import Authorities
 from ..stand_in_server.authority import Issuer
 from ..standing_in import StandingIn
-from .certificates import Certificates, Port, SiteCertificate, as_text, parse_certificate
+from .certificates import Certificates, Port, SiteCertificate, as_text, parse_certificate, port_words
 from .job_runner import JobRunner, Stopped
 from .renewal_verdicts import RENEWS_ITSELF, Renewal, renewal_item
 from .site_jobs import Job
@@ -85,8 +84,9 @@ class Renewing:
                     certificate.name, f"{certificate.name} was not checked: {place} others came first."
                 )
         for name, ports in certificates.others.items():
-            places = listed([port.words for port in ports])
-            sentence = f"{name} is not from the twin's stand-in, and was not aged: {places}."
+            sentence = (
+                f"The certificate on {port_words(ports)} ({name}) is not from the stand-in, so not aged."
+            )
             yield Item(name=name, status=Status.LISTED, sentence=sentence)
 
     def _find_files(self, certificates: Certificates) -> Iterator[Item]:

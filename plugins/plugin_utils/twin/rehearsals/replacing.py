@@ -28,6 +28,7 @@ from .steps import StepResult, run_step
 KEPT = STATE / "kept-folder.tar"
 """The new disk takes the testbed's own folders over."""
 COPY_S = 600.0
+NOT_SERVING = "the requests fail"
 RETURN_S = 120.0
 """A host that has been set up gets this long to rejoin its peers and to serve."""
 HOPELESS_S = 15.0
@@ -69,7 +70,9 @@ class Replacing:
             self._record.unsaved_s = (backup_s, self._runner.now_s())
         lack = self._await_return(RETURN_S if result.has_succeeded else HOPELESS_S)
         back_s = self._runner.now_s() - CALM_S - replaced_s
-        if result.obstacle or not (planned.is_promised or (result.has_succeeded and not lack)):
+        if result.obstacle or not (
+            planned.is_promised or (result.has_succeeded and lack in ("", NOT_SERVING))
+        ):
             self._record.left_out = [self._host]
         if not result.has_succeeded:
             yield self._of_step(name, result, NOT_REPLACED)
@@ -118,13 +121,14 @@ class Replacing:
             raise Stopped("the site has no map")
         cartographer = Cartographer.of_plan(plan, self._runner.rehearsing.hosts)
         serving = Serving(self._run)
+        has_only_urls = all(part.is_url for part in plan.load)  # a command may take any time
         began_s = time.monotonic()
         while True:
             now = cartographer.sockets(WINDOW_S if plan.site.has_peers else 0.0)
             missing = next(missing_parts(maps.before, now, plan.site.peer_groups, plan.site.accepted), None)
             lack = next(iter(now.problems.values()), missing.missing if missing else "")
-            if not serving.has_served_since(self._record.replaced_s or 0.0):
-                lack = lack or "the requests fail"
+            if has_only_urls and not serving.has_served_since(self._record.replaced_s or 0.0):
+                lack = lack or NOT_SERVING
             is_abandoned = any(now.abandoned.values())
             if not lack or time.monotonic() - began_s >= (
                 min(HOPELESS_S, limit_s) if is_abandoned else limit_s
@@ -134,10 +138,15 @@ class Replacing:
 
     def _of_return(self, lack: str, back_s: float) -> Item:
         if not lack:
-            self._record.words = f"serves after {took(back_s)}"
+            self._record.words = f"{'serves' if self._planned.backup else 'back'} after {took(back_s)}"
             return Item(
-                name=self._host, status=Status.PASSED, sentence=f"The new {self._host} {self._record.words}."
+                name=self._host,
+                status=Status.PASSED,
+                sentence=f"The new {self._host} serves after {took(back_s)}.",
             )
+        if lack == NOT_SERVING:  # the judge decides that, from the history
+            self._record.words = "does not serve"
+            return self._unchecked(f"The new {self._host} runs, but was not seen to serve.")
         self._record.words = "does not serve" if self._planned.backup else "does not rejoin"
         sentence = f"The new {self._host} {self._record.words}: {lack.removesuffix('.')}."
         deploy = self._planned.deploy
@@ -166,8 +175,8 @@ class Replacing:
             else f"{self._host} cannot be replaced"
         )
         return Item(
-            name=self._host, status=Status.FAILED, sentence=sentence, hosts=[self._host], kind=kind, title=title,
-            log=result.log, where=list(result.where),
+            name=self._host, status=Status.FAILED, sentence=sentence, hosts=[self._host], kind=kind,
+            title=title, log=result.log, where=list(result.where),
         )  # fmt: skip
 
     def _unchecked(self, sentence: str) -> Item:
@@ -213,7 +222,7 @@ class Replacing:
             hosts=[host],
             kind=SECOND_CLUSTER,
             title=f"The new {host} founds a second cluster",
-            sentence=f"The new {host} takes writes, but lacks the earlier ones, which {listed(peers)} still have.",
+            sentence=f"The new {host} takes writes, but lacks the earlier ones of {listed(peers)}.",
             why=["Its playbooks treat it as the first host of a new cluster."],
             where=[f"{place} ran only on {host}" for place in list(dict.fromkeys(own))[:3]],
         )

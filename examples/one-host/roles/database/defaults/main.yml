@@ -1,0 +1,3 @@
+---
+database_backup_command: /usr/local/bin/backup-forum
+database_dump_options: ""

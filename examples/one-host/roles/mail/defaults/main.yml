@@ -1,0 +1,2 @@
+---
+mail_reloads_certificate: true

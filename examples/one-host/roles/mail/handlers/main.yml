@@ -1,0 +1,5 @@
+---
+- name: Reload Dovecot
+  ansible.builtin.systemd:
+    name: dovecot
+    state: reloaded

@@ -1,0 +1,5 @@
+---
+- name: Deploy the forum
+  hosts: forum
+  become: true
+  roles: [database, web, mail]
