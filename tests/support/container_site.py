@@ -73,5 +73,5 @@ def write_twin(folder, name, subnet, has_mistakes=False, has_all_engines=False):
             node["image"] = {"release": "trixie"}
     file.write_text(yaml.safe_dump(cluster))
     with (folder / "roles" / name / "system.yml").open("a") as system:
-        system.write("restarts: true\noutage: {exempt: [lb, db]}\n")
+        system.write("restarts: true\n")
     return folder

@@ -82,7 +82,9 @@ FURTHER_CERTIFICATES = r"""
         mkdir -p /etc/own/renewal
         mv /etc/letsencrypt/renewal/as-user.conf /etc/own/renewal
         cd {{ live }}
-        for name in combined rebuilt; do cat $name/fullchain.pem $name/privkey.pem > /etc/haproxy/$name.pem; done
+        for name in combined rebuilt; do
+          cat $name/fullchain.pem $name/privkey.pem > /etc/haproxy/$name.pem
+        done
     - cron: {name: renew as a user, user: deploy, hour: "3", job: certbot renew --config-dir /etc/own}
     - copy:
         dest: /etc/nginx/conf.d/{{ item }}.conf

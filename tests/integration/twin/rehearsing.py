@@ -10,16 +10,13 @@ from own_project import call
 
 
 def rehearse(site, system, kind, status, longest_outage=None, **keys):
-    """Return the results of a run with one rehearsal, and reset the twin."""
+    """Return the results of a run with one rehearsal."""
     fault = {"type": "action", "name": f"rehearse_{kind}", "at": "5s", "for": "30m", **keys}
     scenario = {"name": kind, "system": system, "duration": "1820s", "conditions": [fault]}
     if longest_outage:
         scenario["success_criteria"] = {"longest_outage": longest_outage}
     (site / "rehearsal.yml").write_text(yaml.safe_dump(scenario))
-    try:
-        call(site, "run", "rehearsal.yml", status=status, timeout_s=1900)
-    finally:
-        call(site, "reset")
+    call(site, "run", "rehearsal.yml", status=status, timeout_s=1900)
     return Results.read(max((site / "runs").glob("*-rehearsal")))
 
 

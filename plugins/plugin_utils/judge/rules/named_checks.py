@@ -57,6 +57,8 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
     judgements: list[Judgement] = []
     for key, own in by_check.items():
         check = planned.get(key)
+        if check and evidence.records.rehearsal:
+            check, own = _without_silent(evidence.records.rehearsal.left_out, check, own)
         if check and check.lists_ids:
             judgements += _judge_ids(check, own, evidence)
         else:
@@ -66,6 +68,18 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
     yield from _error_notes(checks)
     if evidence.is_whole:
         yield from check_notes(plan, checks, sightings)
+
+
+def _without_silent(
+    left_out: Sequence[str], planned: PlannedCheck, own: list[Seen]
+) -> tuple[PlannedCheck, list[Seen]]:
+    """Leave out a new host that need not rejoin, if it cannot answer a check that other hosts answer too."""
+    last = {seen.node: seen.result for seen in own if seen.phase == AFTER}
+    silent = [node for node in left_out if last.get(node) == UNABLE]
+    others = [node for node in planned.nodes if node not in silent]
+    if not (silent and others):
+        return planned, own
+    return planned.model_copy(update={"nodes": others}), [seen for seen in own if seen.node not in silent]
 
 
 def _judge_ids(planned: PlannedCheck, own: list[Seen], evidence: RunEvidence) -> list[Judgement]:
