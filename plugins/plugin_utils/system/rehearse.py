@@ -45,7 +45,7 @@ def _any_step(given: Any) -> StepCommand | PlaybookAction:
 
 Step = Annotated[
     StepCommand | PlaybookAction,
-    PlainValidator(_any_step, json_schema_input_type=StepCommand | PlaybookAction | str | list[str]),
+    PlainValidator(_any_step, json_schema_input_type=StepCommand | PlaybookAction | str | list[str | float]),
     AS_IT_IS,
 ]
 Folder = Annotated[

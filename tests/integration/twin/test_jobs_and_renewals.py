@@ -44,13 +44,14 @@ CERTIFICATES = {
 }
 
 
-def results_of(tmp_path_factory, name, subnet, further_plays, **keys):
+def results_of(tmp_path_factory, kind, subnet, further_plays, **keys):
+    name = kind[:4]
     site = one_host_site.write_twin(
         tmp_path_factory.mktemp(name) / "site", name, subnet, False, further_plays
     )
     with cluster(site, name):
         one_host_site.change_system(site, name, load=one_host_site.POSTS)
-        return rehearse(site, name, name, 10, **keys)
+        return rehearse(site, name, kind, 10, **keys)
 
 
 @pytest.fixture(scope="module")
