@@ -151,7 +151,7 @@ docs: setup-dev ## Regenerate schemas/ and the generated parts of docs/, and bui
 	PYTHONPATH=.collections python tests/support/interface.py
 	PYTHONPATH=bin python -m manual_site
 
-bench: setup-dev ## Measure the figures of docs/figures.md (BENCH="agreement checker compile detection episodes starts runs overhead cycles faults foundation grid histories images link load loop report scale short tracing trading")
+bench: setup-dev ## Measure the figures of docs/figures.md (BENCH="agreement checker compile detection episodes starts runs overhead cycles faults foundation grid histories images layers link load loop report scale short tracing trading")
 	PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.tests.bench $(BENCH)
 
 bench-faults: setup-dev ## Try to leave every fault behind in every possible way, and run 100 random mixes (ONLY='disk: fail|mix 7$$')

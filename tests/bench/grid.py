@@ -8,21 +8,17 @@ present, alone (the outages in one lab), earlier, and busy (the corrected site b
 
 from __future__ import annotations
 
-import contextlib
 import os
-import subprocess
-import sys
 import tempfile
 import time
-from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagnosis import Topic
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.words import took
 from ansible_collections.foundation.testbed.tests.bench.overhead import ROOT, check_out_earlier
+from ansible_collections.foundation.testbed.tests.bench.twin_folder import TwinFolder
 from ansible_collections.foundation.testbed.tests.support.busy_loops import busy_loops
 from ansible_collections.foundation.testbed.tests.support.cpu_time import machine_cpu_s
 from ansible_collections.foundation.testbed.tests.support.example_site import (
@@ -52,39 +48,11 @@ class Grid(NamedTuple):
     """When it had seen all four mistakes."""
 
 
-class Twin:
+class Twin(TwinFolder):
     """The example's twin in a `folder`, under the testbed of a `checkout`."""
 
     def __init__(self, checkout: Path, folder: Path, has_mistakes: bool = True):
-        self.folder = write_twin(folder, SYSTEM, "10.92.90.0/24", has_mistakes, checkout)
-        collections = str(checkout / ".collections")
-        self._environment = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": collections, "PYTHONPATH": collections}
-
-    def start(self, *arguments: str) -> subprocess.Popen[bytes]:
-        """Start a command, whose output goes to a log."""
-        with (self.folder / "bench.log").open("a", encoding="utf-8") as log:
-            return subprocess.Popen(
-                [sys.executable, "-m", command.__name__, *arguments],
-                cwd=self.folder,
-                env=self._environment,
-                stdin=subprocess.DEVNULL,
-                stdout=log,
-                stderr=log,
-                start_new_session=True,
-            )
-
-    def call(self, name: str) -> None:
-        """Run a command that must succeed."""
-        self._require_status(name, self.start(name).wait(), (0,))
-
-    @contextlib.contextmanager
-    def running(self) -> Iterator[Twin]:
-        """Keep the twin up."""
-        try:
-            self.call("up")
-            yield self
-        finally:
-            self.call("down")
+        super().__init__(write_twin(folder, SYSTEM, "10.92.90.0/24", has_mistakes, checkout), checkout)
 
     def grid(self, label: str, *arguments: str) -> Grid:
         """Run and report a grid."""
@@ -110,11 +78,6 @@ class Twin:
                 findings = Summary.read(path.parent).findings
                 return {finding.diagnosis.topic for finding in findings if finding.diagnosis} >= TOPICS
         return False
-
-    def _require_status(self, name: str, status: int, allowed: tuple[int, ...]) -> None:
-        if status not in allowed:
-            output = (self.folder / "bench.log").read_text(encoding="utf-8")
-            raise SystemExit(f"{name}: exit status {status}\n{output[-2000:]}")
 
 
 def report(label: str, grid: Grid) -> None:
