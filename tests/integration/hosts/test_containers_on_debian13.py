@@ -44,6 +44,8 @@ SETTINGS = {
     "/sys/kernel/mm/transparent_hugepage/enabled": "never",
 }
 MODULES_BEFORE = "/run/modules-before-up"
+OF_EVERY_TWIN = re.compile(r"\w+_diag|nft?_reject\w*")
+"""The modules of the testbed's own map, and of the router of a twin."""
 LIMITS = ("memory.max", "pids.max", "cpu.max")
 PRIVILEGED = "--privileged --pid=host --network=host --cgroupns=host --volume=/:/host"
 
@@ -100,4 +102,5 @@ def test_a_privileged_container_changes_neither_the_kernel_s_settings_nor_its_ho
 
 
 def test_docker_and_its_containers_have_loaded_no_module(host):
-    assert modules(host) - set(host.run(f"cat {MODULES_BEFORE}").split()) == set()
+    loaded = modules(host) - set(host.run(f"cat {MODULES_BEFORE}").split())
+    assert not [name for name in loaded if not OF_EVERY_TWIN.fullmatch(name)], sorted(loaded)
