@@ -77,6 +77,7 @@ FURTHER_CERTIFICATES = r"""
     - shell: >-
         certbot certonly --non-interactive --cert-name {{ item.key }} --domain {{ item.key }}.example.net
         {{ item.value }} --disable-hook-validation
+      args: {creates: /etc/own}
       loop: "{{ orders | dict2items }}"
     - shell: |
         mkdir -p /etc/own/renewal
@@ -85,6 +86,7 @@ FURTHER_CERTIFICATES = r"""
         for name in combined rebuilt; do
           cat $name/fullchain.pem $name/privkey.pem > /etc/haproxy/$name.pem
         done
+      args: {creates: /etc/own}
     - cron: {name: renew as a user, user: deploy, hour: "3", job: certbot renew --config-dir /etc/own}
     - copy:
         dest: /etc/nginx/conf.d/{{ item }}.conf

@@ -1,0 +1,155 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The key `rehearse`, the cells that it adds to a grid, and how a replaced host is judged."""
+
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.excuses import covers, replacement
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.losses import judge_losses
+from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.rehearsals import undeclared_rehearsals
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Judgement, Symptom
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.kind import Kind, Source
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_back import Write
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.rehearsal import Rehearsal
+from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.cells import cells_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Rehearsed
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
+from ansible_collections.foundation.testbed.tests.support.simulated_grid import Simulation, space_of
+from ansible_collections.foundation.testbed.tests.support.simulated_site import site
+from hypothesis import given
+from hypothesis import strategies as st
+
+pytestmark = pytest.mark.usefixtures("project")
+RESTORING = {"replacement": {"cache": {"backup": "save.yml", "restore": "redis-load | cat"}}}
+
+
+def rehearsed(space):
+    cells = (cell for cell in cells_of(space) if cell.column.place >= 40)
+    return [f"{cell.row.label} {cell.column.title}" for cell in cells]
+
+
+def replacing(host, cluster):
+    fault = {"type": "action", "name": "rehearse_replacement", "nodes": [host], "at": "5s", "for": "10m"}
+    scenario = {"name": "own", "system": "own", "duration": "11m", "conditions": [fault]}
+    scenario["workload"] = {"engine": "command"}
+    return Plan.model_validate(compile_plan("own", Scenario.model_validate(scenario), cluster))
+
+
+def test_a_file_without_the_key_has_such_a_cell_only_on_request_and_is_told_so():
+    assert rehearsed(space_of()) == []
+    assert rehearsed(space_of(only=["scheduled jobs"])) == ["all hosts scheduled jobs"]
+    assert "rehearse: true" in Simulation(space_of()).summary.grid.offers[0]
+
+
+@pytest.mark.parametrize(
+    ("given", "cells"),
+    [
+        (True, ["all hosts scheduled jobs", "lb replaced", "web replaced"]),
+        ("yes", ["all hosts scheduled jobs", "lb replaced", "web replaced"]),
+        ({"replacement": False}, ["all hosts scheduled jobs"]),
+        ({"jobs": False, **RESTORING}, ["lb replaced", "web replaced", "cache replaced"]),
+        (False, []),
+    ],
+)
+def test_the_key_chooses_the_cells(given, cells):
+    assert rehearsed(space_of(site(rehearse=given))) == cells
+
+
+def test_a_search_rehearses_nothing():
+    cluster = site(rehearse=True)
+    assert rehearsed(build_space(read_subject("own", cluster, None), cluster)) == []
+
+
+def test_hosts_are_replaced_last_and_one_without_a_restore_gets_one_line():
+    grid = Simulation(space_of(site(rehearse=True)), labs=1)
+    assert grid.jobs[-2:] == grid.runs("replaced")
+    (offer,) = grid.summary.grid.offers
+    assert "cache: {backup" in offer
+
+
+def test_what_is_not_checked_is_not_green_and_fails_no_grid():
+    result = {"rehearsed": Rehearsed(words="1 not checked", notes=["It calls out."], is_checked=False)}
+    grid = Simulation(space_of(only=["scheduled jobs"]), changed=lambda said, _job: result if said else {})
+    cell = grid.cell("all hosts", "scheduled jobs")
+    assert (cell.state, cell.text, cell.notes) == ("not checked", "1 not checked", ["It calls out."])
+    assert grid.summary.verdict == "pass"
+
+
+def test_the_user_can_accept_one_job_but_not_its_neighbour():
+    accepted = [{"failure": "job-a-timer", "fault": "scheduled-jobs", "reason": "known"}]
+    failures = {Kind(name, Source.JOB).key: "It fails." for name in ("a.timer", "b.timer")}
+    space = space_of(site(accepted_failures=accepted), only=["scheduled jobs"])
+    grid = Simulation(space, changed=lambda said, _job: {"failures": failures} if "jobs" in said else {})
+    assert [finding.failure.name for finding in grid.summary.findings] == ["b.timer"]
+
+
+@pytest.mark.parametrize(
+    ("given", "key"),
+    [
+        ({"replacement": {"cache": {"backup": "save.yml"}}}, "restore"),
+        ({"replacement": {"cache": {"kept_folder": "/var/x"}}}, "backup"),
+        (
+            {"replacement": {"cache": {**RESTORING["replacement"]["cache"], "kept_folder": "/a/../b"}}},
+            "kept_folder",
+        ),
+        ({"replacement": {"cash": {}}}, "replacement"),
+        ({"replacement": {"cache": {}, "cache1": {}}}, "cache1"),
+        ({"replacement": {"cache": {"deploy": {"command": "true", "in": "nobody"}}}}, "deploy.in"),
+        ({"renew": "certbot renew"}, "renew.in"),
+        ("sometimes", "rehearse"),
+    ],
+)
+def test_a_mistake_in_the_key_is_refused_with_its_place(given, key, capsys):
+    with pytest.raises((InputError, SystemExit)) as refusal:  # the inventory's plugin prints its error
+        space_of(site(rehearse=given))
+    assert key in f"{refusal.value} {capsys.readouterr().err}"
+
+
+def test_a_plan_has_the_steps_and_a_saved_one_cannot_bring_its_own():
+    cluster = site(rehearse=RESTORING)
+    plan = replacing("cache1", cluster)
+    steps = plan.replacement.rehearsal
+    assert (steps.backup.playbook.files, steps.deploy.playbook.files) == (["save.yml"], ["site.yml"])
+    assert (steps.restore.command[-1], steps.restore.nodes) == ("redis-load | cat", ["cache1"])
+    assert (steps.is_promised, replacing("web1", cluster).replacement.rehearsal.is_promised) == (True, False)
+    assert list(undeclared_rehearsals(plan, cluster)) == []
+    steps.restore.command = ["reboot"]
+    assert len(list(undeclared_rehearsals(plan, cluster))) == 1
+
+
+def evidence_of(**keys):
+    rehearsal = Rehearsal(fault="action-1", from_s=5, to_s=50, replaced_s=10, **keys)
+    return SimpleNamespace(plan=replacing("web1", site()), records=SimpleNamespace(rehearsal=rehearsal))
+
+
+@pytest.mark.parametrize(
+    ("left_out", "symptom", "node", "at_s", "is_excused"),
+    [
+        ([], Symptom.EXIT, "web1", 20, True),
+        ([], Symptom.EXIT, "web2", 20, False),
+        ([], Symptom.EXIT, "web1", 60, False),
+        ([], Symptom.NOT_RECOVERED, "web1", 60, False),
+        (["web1"], Symptom.NOT_RECOVERED, "web1", 60, True),
+        (["web1"], Symptom.NOT_RECOVERED, "web2", 60, False),
+    ],
+)
+def test_a_new_disk_excuses_only_its_own_host(left_out, symptom, node, at_s, is_excused):
+    (excuse,) = replacement.excuses(evidence_of(left_out=left_out))
+    assert covers(excuse, Judgement(verdict="fail", symptom=symptom, nodes=[node], at_s=at_s)) == is_excused
+
+
+def test_only_the_writes_between_a_backup_and_its_restore_may_be_lost():
+    evidence = evidence_of(unsaved_s=(7, 40))
+
+    @given(st.lists(st.floats(0, 60), max_size=20))
+    def check(times_s):
+        failing = judge_losses([Write(at_s, "value") for at_s in times_s], evidence).failing
+        assert sum(loss.count for loss in failing) == sum(not 7 <= at_s <= 40 for at_s in times_s)
+
+    check()

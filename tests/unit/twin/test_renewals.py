@@ -1,0 +1,179 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""How a certificate is aged in its files, how its challenge is checked, and what its renewal shows."""
+
+import base64
+import http.server
+import json
+import ssl
+import threading
+from datetime import UTC, datetime, timedelta
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.agent.certificate_files import (
+    certificates_in,
+    with_replaced,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.rehearsals.certificates import (
+    Certificates,
+    Port,
+    SiteCertificate,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.rehearsals.renewal_verdicts import (
+    Renewal,
+    renewal_item,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.rehearsals.site_jobs import Job, JobRun
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.stand_in_report import Attempt
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.stand_in_server import challenges
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.stand_in_server.acme import Acme
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.stand_in_server.authority import (
+    Issuer,
+    create_authority,
+    end_of,
+    names_in,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.stand_in_server.challenges import (
+    Checked,
+    check_challenge,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.stand_in_server.messages import Request
+from cryptography import x509
+from hypothesis import given
+from hypothesis import strategies as st
+
+ISSUER = Issuer(create_authority("unit")[1])
+PORT = Port("mail1", 993, "shop.test", "dovecot.service")
+
+
+def pem(der):
+    return ssl.DER_cert_to_PEM_cert(der).encode()
+
+
+@given(st.lists(st.binary(min_size=1, max_size=90), min_size=3, max_size=3, unique=True), st.booleans())
+def test_only_the_named_certificate_is_swapped_and_the_swap_can_be_undone(ders, is_encoded):
+    old, new, other = ders
+    chain = pem(old) + pem(other)
+    content = b'{"certificate": "%b"}' % base64.b64encode(chain) if is_encoded else chain + b"the key\n"
+    swapped = with_replaced(content, {old: new})
+    assert list(certificates_in(swapped)) == [new, other]
+    assert with_replaced(swapped, {new: old}) == content
+
+
+@given(st.binary())
+def test_a_host_may_send_anything_as_a_certificate(content):
+    certificates = Certificates(ISSUER)
+    certificates.add_files("web1", [("/x", base64.b64encode(content).decode()), ("/y", repr(content))])
+    certificates.add_port(PORT, base64.b64encode(content).decode())
+    assert (list(certificates), certificates.others) == ([], {})
+
+
+def test_an_aged_certificate_keeps_its_key_and_names_and_its_serial_number_says_that_it_is_due():
+    fresh = x509.load_pem_x509_certificate(ISSUER.server_identity("shop.test").encode())
+    aged = ISSUER.aged(fresh)
+    assert (aged.public_key(), names_in(aged)) == (fresh.public_key(), ["shop.test"])
+    assert timedelta(days=1) < end_of(aged.serial_number) - datetime.now(UTC) <= timedelta(days=2)
+
+
+@pytest.fixture
+def web_server(monkeypatch):
+    """A server on the loopback, whose answers by path the test fills in. It stands for port 80."""
+    answers = {}
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            status, text = answers.get(self.path, (404, ""))
+            self.send_response(status)
+            self.send_header("Location", text)
+            self.end_headers()
+            self.wfile.write(text.encode())
+
+    with http.server.HTTPServer(("127.0.0.1", 0), Handler) as server:
+        monkeypatch.setitem(challenges.PORTS, "http", server.server_port)
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        yield answers
+        server.shutdown()
+
+
+@pytest.mark.parametrize(
+    ("answer", "address"),
+    [
+        ((200, "t0ken.print\n"), "127.0.0.1"),
+        ((301, "http://central.test/elsewhere"), "127.0.0.1"),
+        ((200, "Welcome"), ""),
+        ((404, "t0ken.print"), ""),
+        ((301, "http://central.test:22/elsewhere"), ""),
+        ((301, "/.well-known/acme-challenge/t0ken"), ""),
+    ],
+)
+def test_a_challenge_passes_only_if_an_address_of_the_site_has_its_token(web_server, answer, address):
+    web_server |= {"/.well-known/acme-challenge/t0ken": answer, "/elsewhere": (200, "t0ken.print")}
+    checked = check_challenge("http-01", "shop.test", "t0ken", ["127.0.0.2", "127.0.0.1"])
+    assert (checked.address, bool(checked.problem)) == (address, not address)
+
+
+@pytest.mark.parametrize(
+    ("name", "agent", "checked", "status", "is_checked"),
+    [
+        ("shop.test", "lego", Checked(address="10.0.0.1"), "ready", True),
+        ("shop.test", "lego", Checked(problem="404"), "invalid", True),
+        ("*.shop.test", "lego", Checked(problem="404"), "ready", False),
+        ("shop.test", "CertbotACMEClient Authenticator/dns-route53", Checked(problem="404"), "ready", False),
+    ],
+)
+def test_in_a_rehearsal_an_order_needs_its_challenge_unless_that_is_by_dns(
+    name, agent, checked, status, is_checked
+):
+    acme = Acme(ISSUER, lambda _names, _caller: None)
+    acme.check = lambda *_arguments: checked
+
+    def post(url, payload):
+        body = json.dumps({"payload": base64.urlsafe_b64encode(json.dumps(payload).encode()).decode()})
+        request = Request(
+            "10.0.0.1", "ca.test", "POST", url.removeprefix("https://ca.test"), body.encode(), agent
+        )
+        return json.loads(acme.answer(request).body)
+
+    order = post("/acme/new-order", {"identifiers": [{"type": "dns", "value": name}]})
+    post(post(order["authorizations"][0], {})["challenges"][0]["url"], {})
+    assert (acme.orders[0].status, bool(acme.orders[0].checked)) == (status, is_checked)
+
+
+def attempt(**keys):
+    usual = {"wall_s": 1, "names": ["shop.test"], "caller": "10.0.0.1", "agent": "", "status": "valid"}
+    return Attempt(**usual | {"problem": "", "answered_at": ["10.0.0.1"], "is_checked": True} | keys)
+
+
+def run(mentions_acme=True, **keys):
+    job = Job(host="web1", name="renew.timer", handle={}, mentions_acme=mentions_acme)
+    return JobRun(job=job, has_ended=True, from_s=0, to_s=2, **keys)
+
+
+@pytest.mark.parametrize(
+    ("facts", "status", "title"),
+    [
+        ({"attempts": [attempt()], "runs": [run(status=1, refused=["far.test"])]}, "passed", ""),
+        ({"attempts": [attempt(is_checked=False)]}, "not checked", ""),
+        ({"attempts": [attempt()], "stale_ports": [PORT]}, "failed", "A port"),
+        ({"attempts": [attempt(is_checked=False)], "stale_ports": [PORT]}, "failed", "A port"),
+        (
+            {"attempts": [attempt()], "stale_ports": [PORT], "runs": [run(refused=["far.test"])]},
+            "not checked",
+            "",
+        ),
+        ({"attempts": [attempt(status="pending")]}, "failed", "The challenge"),
+        (
+            {"attempts": [attempt(status="invalid", problem="404")], "runs": [run(refused=["x"])]},
+            "failed",
+            "The",
+        ),
+        ({"runs": [run(status=0)]}, "failed", "Nothing"),
+        ({"runs": [run(mentions_acme=False, refused=["far.test"])]}, "failed", "Nothing"),
+        ({"runs": [run(obstacle="it has not ended")]}, "not checked", ""),
+    ],
+)
+def test_the_orders_and_the_ports_decide_which_step_has_failed(facts, status, title):
+    certificate = SiteCertificate(["shop.test"], paths={"web1": ["/etc/x.pem"]}, ports=[PORT])
+    item = renewal_item(Renewal(certificate, {"10.0.0.1": "web1"}, 0.0, **facts), [])
+    assert item.status == status
+    assert item.title.startswith(title)
