@@ -35,6 +35,7 @@ from ..plugin_utils.twin.unit_logs import HostReport, ask_hosts, describe_logs
 from ..plugin_utils.users_ansible.installation import find_ansible
 
 LOG = "playbooks.log"
+LOCAL_AUTHORITIES = Path("/usr/local/share/ca-certificates")
 
 
 class ActionModule(TwinAction):
@@ -92,8 +93,9 @@ class ActionModule(TwinAction):
             shutil.copyfile(log, kept)
             log = kept
             undone = None
-        message = "\n".join(explain_failure(result, reports, undone, self.lab, log, on_absent_hosts))
-        return {"failed": True, "msg": message, "testbed_exit": int(ExitStatus.TESTBED_FAILED)}
+        untrusted = [] if self.lab.site.twin.trusted_authorities else sorted(LOCAL_AUTHORITIES.rglob("*.crt"))
+        lines = explain_failure(result, reports, undone, self.lab, log, on_absent_hosts, untrusted)
+        return {"failed": True, "msg": "\n".join(lines), "testbed_exit": int(ExitStatus.TESTBED_FAILED)}
 
     def _deployment(self) -> Deployment:
         ansible = find_ansible(self.lab.folder, self.lab.site.twin.ansible_playbook)

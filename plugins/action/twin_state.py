@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import time
 from typing import Any, ClassVar
 
@@ -26,6 +27,7 @@ from ..plugin_utils.twin import wear
 from ..plugin_utils.twin.kept import collection_checksums
 from ..plugin_utils.twin.restoring import NOT_HEALTHY, UNFINISHED, Restorer
 from ..plugin_utils.twin.running import ask_all
+from ..plugin_utils.twin.standing_in import standing_in_of
 
 
 class ActionModule(TwinAction):
@@ -81,6 +83,9 @@ class ActionModule(TwinAction):
 
     def _restore(self, restorer: Restorer) -> dict[str, Any]:
         self._require_vacant(restorer)
+        if self.lab.site.twin.stand_ins.certificates:  # a killed rehearsal may have left challenges on
+            with contextlib.suppress(LabError):
+                standing_in_of(self.lab, self.paths, self.variables).check_challenges(0)
         began_s = time.monotonic()
         reason = restorer.boot()
         if not reason:

@@ -30,6 +30,9 @@ FURTHER_JOBS = r"""
         - [/etc/cron.d/sleepy, "1 2 * * * root sleep 3000 && perl -e 'sleep 3000' && uptime\n"]
         - [/etc/cron.d/upload, "1 2 * * * root curl -sS https://backups.example.net/\n"]
         - [/etc/cron.d/guarded, "1 2 * * * root [ $(date +\\%Y) = 1999 ] && uptime\n"]
+        - [/etc/cron.d/logrotate, "1 2 * * * root [ -d /run/systemd/system ] && ls /no/such/log\n"]
+        - [/etc/cron.d/slow, "1 2 * * * root sleep 9; ls /no/such/file\n"]
+        - [/etc/systemd/system/chatty.service, "[Service]\nExecStart={{ agent }}\n"]
         - [/etc/cron.daily/fine, "#!/bin/sh\ntrue\n", "0755"]
         - [/etc/cron.daily/broken, "#!/bin/sh\necho cannot clean up; exit 3\n", "0755"]
         - [/etc/cron.daily/cleanup.sh, "#!/bin/sh\ntrue\n", "0755"]
@@ -43,10 +46,13 @@ FURTHER_JOBS = r"""
         content: "[Timer]\nOnCalendar=*-*-* 03:00\n[Install]\nWantedBy=timers.target\n"
       loop: *timers
     - systemd: {name: "{{ item }}.timer", enabled: true, state: started, daemon_reload: true}
-      loop: [fine, failing, once, cold-backup]
+      loop: [fine, failing, once, cold-backup, skipped]
+    - systemd: {name: chatty, state: started}
     - systemd: {name: standby.timer, enabled: false}
   vars:
+    agent: /bin/sh -c 'while sleep 8; do curl -s http://metrics.example.net/; done'
     timers:
+      skipped: "ExecCondition=/bin/false\nExecStart=/bin/true"
       fine: ExecStart=/bin/true
       failing: ExecStart=/bin/ls /no/such/folder
       forgotten: ExecStart=/bin/true

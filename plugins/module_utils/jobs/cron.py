@@ -29,7 +29,9 @@ SYSTEM_TABLE = Path("/etc/crontab")
 SYSTEM_TABLES = Path("/etc/cron.d")
 USERS_TABLES = (Path("/var/spool/cron/crontabs"), Path("/var/spool/cron"))
 PERIODIC = tuple(Path(f"/etc/cron.{period}") for period in ("hourly", "daily", "weekly", "monthly", "yearly"))
-HOUSEKEEPING = ("0anacron", "0hourly", "anacron", "apt-compat", "dpkg", "e2scrub_all", "logrotate", "man-db")
+HOUSEKEEPING = re.compile(
+    r"/etc/cron\.(\w+/0anacron|d/(0hourly|anacron|e2scrub_all)|daily/(apt-compat|dpkg|logrotate)|\w+ly/man-db)"
+)
 """The files of a bare system. With systemd, most leave their work to a timer."""
 BOOT_MARKS = (Path("/run/crond.reboot"), Path("/run/cron.reboot"))
 PID_FILE = Path("/run/crond.pid")
@@ -40,7 +42,8 @@ ALL_PATHS = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/snap/
 USUAL_PATH = "/usr/bin:/bin"
 _LEFTOVER = re.compile(r"^\.|~$|\.(dpkg-\w+|rpm\w+|ucf-\w+|disabled|bak|orig|old|swp)$")
 _LEAVES_IT_TO_OTHERS = re.compile(
-    r"run-parts.*/etc/cron\.(hourly|daily|weekly|monthly|yearly)\b|/run/systemd/system\b"
+    r"run-parts.*/etc/cron\.(hourly|daily|weekly|monthly|yearly)\b"
+    r"|!\s*(test |\[ )?-[de] /run/systemd/system\b|-[de] /run/systemd/system/?[\s\]]*\|\|"
 )
 """A line that runs the scripts of a folder, or that does nothing where systemd has a timer for it."""
 _GUARD = re.compile(r"(?:^|[;&(]\s*)(?:test|\[\[?|command -v) [^;|]*&&")
@@ -91,7 +94,7 @@ def _tables() -> list[Path]:
 
 def _files_in(folder: Path) -> list[Path]:
     files = (path for path in sorted(folder.glob("*")) if path.is_file())
-    return [path for path in files if path.name not in HOUSEKEEPING and not _LEFTOVER.search(path.name)]
+    return [path for path in files if not (HOUSEKEEPING.fullmatch(str(path)) or _LEFTOVER.search(path.name))]
 
 
 def _read(path: Path) -> str:

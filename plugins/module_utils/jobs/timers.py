@@ -27,8 +27,10 @@ OF_A_TIMER = (
 )
 OF_A_SERVICE = (
     "LoadState,ActiveState,SubState,FragmentPath,DropInPaths,ExecStart,ExecStartPre,ExecStartPost,Job,Result,"
-    "RemainAfterExit,ConditionResult,ExecMainStatus"
+    "RemainAfterExit,ConditionResult,ExecMainStatus,InactiveExitTimestampMonotonic"
 )
+STARTED = "InactiveExitTimestampMonotonic"
+AT_REST = ("inactive", "failed")
 Properties = Mapping[str, str]
 
 
@@ -80,6 +82,8 @@ def _job_of(name: str, timer: Properties, user: str) -> Job:
     handle = {"service": unit, "user": user, "was_running": service.get("SubState") == "running"}
     if timer.get("ConditionResult") == "no" and timer.get("ConditionTimestampMonotonic") != "0":
         handle["obstacle"] = "a condition of its timer does not hold in a twin"
+    elif not unit.endswith(".service") and timer.get("ActiveState") == "active":
+        handle["obstacle"] = f"it starts {unit}, which is no service"
     return Job(
         name=f"{name} of {user}" if user else name,
         handle=handle,
@@ -114,11 +118,13 @@ def start_job(handle: dict[str, Any]) -> dict[str, Any]:
     """Start a timer's service, and return its handle from now on; raises RuntimeError or OSError."""
     if handle["service"] == ROTATION and not handle["user"]:
         _force_rotation()
+    before = _show(handle["service"], OF_A_SERVICE, handle["user"])
+    earlier_start = before.get(STARTED) if before.get("ActiveState") in AT_REST else None
     began_s = time.time()
     done = systemctl(*_manager(handle["user"]), "start", "--no-block", "--", handle["service"])
     if done.returncode:
         raise RuntimeError(done.stderr.strip())
-    return {**handle, "began_s": began_s}
+    return {**handle, "began_s": began_s, "earlier_start": earlier_start}
 
 
 def _force_rotation() -> None:
@@ -133,10 +139,11 @@ def job_state(handle: dict[str, Any]) -> dict[str, Any]:
     """Return whether a timer's service has ended, with its status and its output."""
     service = _show(handle["service"], OF_A_SERVICE, handle["user"])
     has_failed = service.get("Result") != "success"
-    is_at_rest = service.get("ActiveState") in ("inactive", "failed") or service.get("SubState") == "exited"
+    is_at_rest = service.get("ActiveState") in AT_REST or service.get("SubState") == "exited"
     if service.get("Job") or not (is_at_rest or has_failed):
         return {"has_ended": False}
-    if service.get("ConditionResult") == "no":
+    is_skipped = service.get("ConditionResult") == "no" or service.get("Result") == "exec-condition"
+    if is_skipped or service.get(STARTED) == handle["earlier_start"]:
         return {"has_ended": True, "obstacle": "a condition or a dependency of its service is not met"}
     unit = (
         f"_SYSTEMD_USER_UNIT={handle['service']}" if handle["user"] else f"_SYSTEMD_UNIT={handle['service']}"

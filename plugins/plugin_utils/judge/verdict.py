@@ -23,7 +23,7 @@ from .evidence import RunEvidence
 from .excuses import apply_excuses
 from .figures import FIGURES
 from .results import results_of, without_plan
-from .rules import RULES, rule_name
+from .rules import rule_name, rules_for
 
 
 def judge(
@@ -63,7 +63,7 @@ def decide(
     if records.plan is None:
         return without_plan(name, records, preflight)
     evidence = RunEvidence(records.plan, records, checks, preflight, plant)
-    for rule in RULES:
+    for rule in rules_for(records.rehearsal):
         evidence.judged += list(apply_rule(rule, evidence))
     figures: dict[str, Any] = {}
     for compute in FIGURES:

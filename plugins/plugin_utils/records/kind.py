@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import re
 from enum import Enum, auto
 from typing import NamedTuple
@@ -14,6 +15,7 @@ from .anomaly_kinds import KINDS
 
 _CHECK_PREFIX = "check: "
 _LOG_PREFIX = "log error "
+LONGEST_SLUG = 50
 _BEFORE_WORKLOAD = " of "
 _LOST_IN_HISTORY = "lost"
 MAX_KEY = 2000
@@ -140,7 +142,10 @@ class Kind(NamedTuple):
     @property
     def slug(self) -> str:
         """The name of the kind in file names, in JUnit and in `accepted_failures`, so it never changes."""
-        return slug_of(self.standard_name)
+        slug = slug_of(self.standard_name)
+        if self.is_rehearsed and len(self.standard_name) > LONGEST_SLUG:  # names may differ at the end
+            return f"{slug[: LONGEST_SLUG - 7]}-{hashlib.sha256(self.name.encode()).hexdigest()[:6]}"
+        return slug
 
     @property
     def title(self) -> str:
@@ -185,4 +190,4 @@ def log_error_key(pattern: str) -> str:
 def slug_of(name: str) -> str:
     """Return a name as a part of a file's name, in the letters of any language."""
     words = re.sub(r"\W+", "-", name.lower())
-    return words.encode()[:100].decode(errors="ignore")[:50].strip("-_") or "unnamed"
+    return words.encode()[:100].decode(errors="ignore")[:LONGEST_SLUG].strip("-_") or "unnamed"

@@ -63,6 +63,8 @@ class Rehearsal(BaseModel):
     """From the start of a backup to the end of its restore. The writes of that period may be lost."""
     left_out: list[str] = []
     """The new host, if it has not rejoined its peers and need not."""
+    lacks_host: bool = False
+    """Whether the twin has kept a host without peers from being set up, so that the site cannot be judged."""
 
     def having(self, *statuses: Status) -> list[Item]:
         """Return the items with one of these statuses."""

@@ -8,6 +8,7 @@ hold a vault's value.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
@@ -27,6 +28,8 @@ from .unit_logs import HostReport
 MAX_NAMED = 5
 FAILURE_FILE = "testbed_failure_file"
 """The variable with the private file into which a campaign's deployment writes `with_reason`."""
+# The module apt gives no reason if it cannot fetch its lists.
+_MAY_BE_DISTRUST = re.compile(r"(?i)certificate[ _](verif|signed by unknown|problem)|update apt cache")
 
 
 def explain_failure(
@@ -36,8 +39,12 @@ def explain_failure(
     lab: TwinLab,
     log: Path,
     on_absent_hosts: Sequence[str] = (),
+    own_authorities: Sequence[Path] = (),
 ) -> list[str]:
-    """Return the lines of the error; `reports` are the failed hosts', and `log` has Ansible's output."""
+    """Return the lines of the error; `reports` are the failed hosts', and `log` has Ansible's output.
+
+    `own_authorities` are those that this machine trusts, and the twin does not.
+    """
     lines = [_first_line(result, lab.folder), *on_absent_hosts]
     if units := _name_units(reports):
         lines.append(f"Failed or restarting: {units}. Their logs are at the end of Ansible's output.")
@@ -47,6 +54,11 @@ def explain_failure(
     if result.failed_lookups:
         lines.append(advise_stand_in(result.failed_lookups, lab.file))
     lines += advise(result.blocked, lab.file)
+    if own_authorities and result.failed and _MAY_BE_DISTRUST.search(result.failed[-1].message):
+        lines.append(
+            f"If this machine's proxy decrypts TLS, the hosts must trust it too. Add to twin in {lab.file}: "
+            f"trusted_authorities: [{printable(', '.join(map(str, own_authorities[:MAX_NAMED])))}]"
+        )
     lines.append(
         f"Ansible's output is in {log}. The lab stays up: repeat `testbed up`, or look with `testbed ssh`."
     )

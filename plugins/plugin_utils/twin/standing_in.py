@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import json
 import shlex
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
@@ -71,6 +71,14 @@ class StandingIn:
         else:
             self._run_on(site.observers[0], "sh -e", removing_script(), "cannot remove its stand-ins")
         authorities.trust(trusted)
+        self.install_trust(self.lab_addresses)
+
+    def install_trust(self, hosts: Iterable[str]) -> None:
+        """Let some hosts trust the authorities of the last `set_up`, and no earlier ones."""
+        authorities = Authorities(self.paths)
+        if not authorities.exist:
+            return
+        trusted = authorities.trusted()
         program = Path(site_trust.__file__).read_text(encoding="utf-8")
         command = f"{PYTHON} -c {shlex.quote(program)}"
 
@@ -78,7 +86,7 @@ class StandingIn:
             self._run_on(name, command, json.dumps(trusted), "cannot be given the twin's authorities")
 
         with ThreadPoolExecutor(8) as pool:
-            list(pool.map(trust_on, self.lab_addresses))
+            list(pool.map(trust_on, hosts))
 
     def finish_deployment(self, tasks: Sequence[TaskResult]) -> None:
         """Choose where the ordered names lead, and note what these tasks have asked for."""

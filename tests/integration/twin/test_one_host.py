@@ -56,6 +56,8 @@ def test_the_corrected_site_passes_unedited_and_with_a_restore_unless_the_backup
         unedited = grid(site, 0)
         with_restore(site, "onehost")
         restored = grid(site, 0, "--only", "replaced")
+        with_restore(site, "onehost", restore="curl -fsS https://backups.example.net/forum.sql")
+        sealed = grid(site, 0, "--only", "replaced")
         with_restore(site, "onehost", kept_folder=None)
         lost = rehearse(site, "onehost", "replacement", 10, nodes=["forum1"])
     assert {cell.state for cell in (*unedited.grid.possible, *restored.grid.possible)} == {"held"}
@@ -63,6 +65,7 @@ def test_the_corrected_site_passes_unedited_and_with_a_restore_unless_the_backup
         cell.id.fault for cell in unedited.grid.possible
     }
     assert len(unedited.grid.offers) == 1
+    assert [cell.state for cell in sealed.grid.possible] == ["not checked"]
     assert "host not replaced" in kinds(lost)
 
 

@@ -6,12 +6,13 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge import rules
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.excuses import covers, replacement
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.losses import judge_losses
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.rehearsals import undeclared_rehearsals
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Judgement, Symptom
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.kind import Kind, Source
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.kind import Kind, Source, slug_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_back import Write
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.rehearsal import Rehearsal
@@ -71,6 +72,33 @@ def test_hosts_are_replaced_last_and_one_without_a_restore_gets_one_line():
     assert grid.jobs[-2:] == grid.runs("replaced")
     (offer,) = grid.summary.grid.offers
     assert "cache: {backup" in offer
+
+
+def test_an_entry_for_a_host_chooses_it_instead_of_the_first():
+    cells = cells_of(space_of(site(rehearse={"replacement": {"web2": {"rejoins": True}}})))
+    replaced = {cell.row.label: list(cell.hits[0].nodes) for cell in cells if cell.column.title == "replaced"}
+    assert replaced == {"lb": ["lb1"], "web": ["web2"]}
+
+
+def test_a_playbook_that_renews_is_not_dropped_silently_without_the_stand_in():
+    offers = Simulation(space_of(site(rehearse={"renew": "renew.yml"}))).summary.grid.offers
+    assert any("twin.stand_ins.certificates" in offer for offer in offers)
+
+
+@given(st.lists(st.text("ab", min_size=1, max_size=4), min_size=2, max_size=2, unique=True))
+def test_jobs_whose_long_names_differ_only_at_the_end_are_accepted_apart(ends):
+    first, second = (
+        Kind("postgres's crontab: Nightly backup of the database " + end, Source.JOB) for end in ends
+    )
+    assert first.slug != second.slug
+    assert slug_of(first.slug) == first.slug
+
+
+@pytest.mark.parametrize("lacks_host", [False, True])
+def test_a_site_is_judged_unless_the_twin_has_kept_its_only_host_from_being_set_up(lacks_host):
+    applied = set(rules.rules_for(Rehearsal(fault="action-1", from_s=5, lacks_host=lacks_host)))
+    assert applied.isdisjoint({rules.lost_writes, rules.named_checks, rules.outages}) == lacks_host
+    assert applied >= {rules.fault_proof, rules.records, rules.rehearsals}
 
 
 def test_what_is_not_checked_is_not_green_and_fails_no_grid():

@@ -134,3 +134,21 @@ def test_the_error_names_units_and_limits_but_quotes_no_log(provider, has_hints)
     assert "hunter2" not in text
     assert ("20,000" in text) == has_hints
     assert (kernel_limits.KERNEL_FILES in text) == has_hints
+
+
+@pytest.mark.parametrize(
+    ("message", "own", "is_advised"),
+    [
+        ("Failed to update apt cache after 5 retries: ", ["/ca/company.crt"], True),
+        ("[SSL: CERTIFICATE_VERIFY_FAILED]", ["/ca/company.crt"], True),
+        ("[SSL: CERTIFICATE_VERIFY_FAILED]", [], False),
+        ("No package matching 'x' is available", ["/ca/company.crt"], False),
+    ],
+)
+def test_a_failed_download_names_the_authorities_that_only_this_machine_trusts(message, own, is_advised):
+    result = PlaybookResult(2, [FailedTask("lb1", "Fetch", "a.yml:1", "apt", message)], [])
+    lab = SimpleNamespace(cluster=SimpleNamespace(provider="container"), folder=Path("/site"), file="c.yml")
+    text = "\n".join(
+        explain_failure(result, {}, None, lab, Path("log"), own_authorities=list(map(Path, own)))
+    )
+    assert ("trusted_authorities: [/ca/company.crt]" in text) == is_advised

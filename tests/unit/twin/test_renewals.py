@@ -177,3 +177,17 @@ def test_the_orders_and_the_ports_decide_which_step_has_failed(facts, status, ti
     item = renewal_item(Renewal(certificate, {"10.0.0.1": "web1"}, 0.0, **facts), [])
     assert item.status == status
     assert item.title.startswith(title)
+
+
+def test_a_certificate_that_no_port_serves_need_not_be_renewed():
+    superseded = SiteCertificate(["shop.test"], paths={"web1": ["/etc/letsencrypt/archive/shop/cert1.pem"]})
+    assert renewal_item(Renewal(superseded, {}, 0.0, runs=[run(status=0)]), []).status == "not checked"
+
+
+@pytest.mark.parametrize(("host", "title"), [("mail1", "The challenge"), ("web2", "A port")])
+def test_a_stale_port_is_explained_by_a_failed_challenge_of_its_own_host(host, title):
+    certificate = SiteCertificate(["shop.test"], paths={"web1": ["/etc/x.pem"]}, ports=[PORT])
+    attempts = [attempt(), attempt(caller="10.0.0.2", status="invalid", problem="404")]
+    names = {"10.0.0.1": "web1", "10.0.0.2": host}
+    item = renewal_item(Renewal(certificate, names, 0.0, attempts=attempts, stale_ports=[PORT]), [])
+    assert item.title.startswith(title)

@@ -9,8 +9,10 @@ this order, after the failures.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from types import ModuleType
 
+from ...records.rehearsal import Rehearsal
 from . import (
     agent_reports,
     answer_shapes,
@@ -88,6 +90,13 @@ RULES = (
     detection_power,
     circumstances,
 )
+
+
+def rules_for(rehearsal: Rehearsal | None) -> Sequence[ModuleType]:
+    """Return the rules that apply to a run. Those on the site do not if the twin has kept it incomplete."""
+    if rehearsal and rehearsal.lacks_host:
+        return (kernel_settings, stand_ins, ending, records, agent_reports, fault_proof, rehearsals)
+    return RULES
 
 
 def rule_name(rule: ModuleType) -> str:

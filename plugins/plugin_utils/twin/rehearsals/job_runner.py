@@ -26,6 +26,8 @@ POLL_S = 0.3
 LONGEST_POLL_S = 2.0
 AFTER_JOB_S = 0.5
 """A pause, which keeps the last calls and the outage of a job apart from those of the next."""
+IDLE_WATCH_S = 16.0
+"""After a job's first call to some outside host, this pause shows whether an agent makes that call anyway."""
 Model = TypeVar("Model", bound=BaseModel)
 
 
@@ -44,6 +46,7 @@ class JobRunner:
         self.origins = origins
         self._outside = outside
         self._busy: list[tuple[float, float]] = []
+        self._watched_calls: set[tuple[str, str]] = set()
 
     def now_s(self) -> float:
         """Return the time of the run."""
@@ -87,10 +90,17 @@ class JobRunner:
                 own = list(pool.map(lambda job: self._run(job, limit_s), batch))
             self.pause(AFTER_JOB_S)
             self._busy.append((began_s, time.monotonic()))
-            for run in own:
-                run.refused = self._outside.during(run.job.host, *self._busy[-1], self._busy)
+            if self._attribute_calls(own) - self._watched_calls:
+                self.pause(min(IDLE_WATCH_S, max(self.left_s, 0.0)))
+                self._watched_calls |= self._attribute_calls(own)
             runs += own
         return runs
+
+    def _attribute_calls(self, runs: Sequence[JobRun]) -> set[tuple[str, str]]:
+        """Give the latest runs their outside calls, and return these with their hosts."""
+        for run in runs:
+            run.refused = self._outside.during(run.job.host, *self._busy[-1], self._busy)
+        return {(run.job.host, target) for run in runs for target in run.refused}
 
     def run_command(self, command: Sequence[str], hosts: Sequence[str], limit_s: float) -> list[JobRun]:
         """Run a command as root on some hosts at once; raises Stopped."""

@@ -53,7 +53,7 @@ def _carry_out(
         record.items.extend(Renewing(runner, standing_in).items())
         record.words = renewal_words(record.items)
     else:
-        record.items.extend(Replacing(runner, standing_in.paths, planned, record).items())
+        record.items.extend(Replacing(runner, standing_in, planned, record).items())
 
 
 def _run_jobs(runner: JobRunner) -> list[Item]:

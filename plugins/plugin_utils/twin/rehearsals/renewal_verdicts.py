@@ -78,7 +78,7 @@ def renewal_item(renewal: Renewal, origins: Sequence[Origin]) -> Item:
     if obstacle := _obstacle(renewal):
         return _with(item, sentence=f"{name} was not checked: {obstacle}.")
     culprit = _culprit(renewal)
-    title, sentence, why = _stale(renewal) if renewal.issued else _not_issued(renewal)
+    title, sentence, why = _failed_step(renewal)
     where = [*_places_of_ports(renewal, origins), *_places_of_client(renewal, origins)]
     where += places_of(culprit.job, origins) if culprit else []
     files = (f"{paths[0]} on {host}" for host, paths in renewal.certificate.paths.items())
@@ -126,18 +126,34 @@ def _obstacle(renewal: Renewal) -> str:
             return f"{run.obstacle} ({run.job.name})"
     if not renewal.certificate.paths:
         return "no file has it in PEM format, so it could not be made due"
-    return ""
+    return "" if renewal.certificate.ports else "no port was seen to serve it, so it may no longer be in use"
 
 
-def _not_issued(renewal: Renewal) -> tuple[str, str, list[str]]:
+def _failed_step(renewal: Renewal) -> tuple[str, str, list[str]]:
+    """Return the title, the sentence and the reasons of the first step that has failed."""
+    orders = renewal.attempts
+    if renewal.issued:  # a host with a stale port may have ordered its own in vain
+        served = {one.caller for one in renewal.issued}
+        stale = {port.host for port in renewal.stale_ports}
+        orders = [
+            one for one in orders if one.caller not in served and renewal.host_names.get(one.caller) in stale
+        ]
+    if orders and not renewal.only_at_start:
+        return _failed_challenge(renewal, next((one for one in orders if one.problem), orders[0]))
+    return _stale(renewal) if renewal.issued else _not_ordered(renewal)
+
+
+def _failed_challenge(renewal: Renewal, attempt: Attempt) -> tuple[str, str, list[str]]:
     name = renewal.certificate.name
-    if renewal.attempts and not renewal.only_at_start:
-        attempt = next((one for one in renewal.attempts if one.problem), renewal.attempts[0])
-        host = renewal.host_names.get(attempt.caller, "The controller")
-        failure = (
-            f"its challenge failed ({attempt.problem})" if attempt.problem else "never answered its challenge"
-        )
-        return f"The challenge for {name} fails", f"{host} ordered {name}, but {failure}.", []
+    host = renewal.host_names.get(attempt.caller, "The controller")
+    failure = (
+        f"its challenge failed ({attempt.problem})" if attempt.problem else "never answered its challenge"
+    )
+    return f"The challenge for {name} fails", f"{host} ordered {name}, but {failure}.", []
+
+
+def _not_ordered(renewal: Renewal) -> tuple[str, str, list[str]]:
+    name = renewal.certificate.name
     why = [f"{run.job.name} on {run.job.host} {_ending(run)}." for run in renewal.of_clients[:SHOWN]]
     if renewal.step and renewal.step.failure:
         why.append(f"{renewal.step.failure}.")

@@ -8,7 +8,6 @@ import json
 import time
 from collections.abc import Iterator
 
-from ....module_utils.lab.paths import LabPaths
 from ....module_utils.paths import STATE
 from ....module_utils.power.new_disk import can_replace, replace_host
 from ....module_utils.words import listed
@@ -22,11 +21,14 @@ from ...records.playbook_runs import read_playbook_runs
 from ...records.rehearsal import Item, Rehearsal, Status
 from ...records.site_map import RunMaps
 from ...report.words import took
+from ..standing_in import StandingIn
 from .job_runner import JobRunner, Stopped
 from .steps import StepResult, run_step
 
 KEPT = STATE / "kept-folder.tar"
 """The new disk takes the testbed's own folders over."""
+TAR = 'tar "$@" || [ $? = 1 ]'
+"""Its status 1 only says that a file has changed meanwhile, as a log that is being archived does."""
 COPY_S = 600.0
 NOT_SERVING = "the requests fail"
 RETURN_S = 120.0
@@ -41,18 +43,23 @@ class Replacing:
     A failed step is a finding only if the plan promises the host's return. Lost writes are left to the judge.
     """
 
-    def __init__(self, runner: JobRunner, paths: LabPaths, planned: PlannedRehearsal, record: Rehearsal):
+    def __init__(
+        self, runner: JobRunner, standing_in: StandingIn, planned: PlannedRehearsal, record: Rehearsal
+    ):
         self._runner = runner
-        self._paths = paths
+        self._standing_in = standing_in
         self._planned = planned
         self._record = record
         self._run = runner.rehearsing.run
         self._host = runner.rehearsing.fault.targets[0]
+        groups = [group.nodes for group in self._run.plan.site.groups if self._host in group.nodes]
+        self._peers = list(dict.fromkeys(node for nodes in groups for node in nodes if node != self._host))
+        self._sees_requests = all(part.is_url for part in self._run.plan.load)  # a command may take any time
 
     def items(self) -> Iterator[Item]:
         """Take the steps in turn, and yield what they have shown."""
         planned = self._planned
-        if not can_replace(self._paths, self._host):
+        if not can_replace(self._standing_in.paths, self._host):
             self._record.words = "not checked"
             yield self._unchecked(
                 "The twin has no copy from before its playbooks; run `testbed down` and `up`."
@@ -64,12 +71,17 @@ class Replacing:
             return
         replaced_s = self._record.replaced_s = self._runner.now_s()
         self._record.write(self._run.folder)
-        replace_host(self._paths, self._host)
+        replace_host(self._standing_in.paths, self._host)
+        self._standing_in.install_trust([self._host])  # the new disk may be older than an authority
         name, result = self._set_up()
         if planned.backup:
             self._record.unsaved_s = (backup_s, self._runner.now_s())
+        if result.obstacle and (planned.backup or not self._peers):
+            self._record.lacks_host = True
+            yield self._of_step(name, result, NOT_REPLACED)
+            return
         lack = self._await_return(RETURN_S if result.has_succeeded else HOPELESS_S)
-        back_s = self._runner.now_s() - CALM_S - replaced_s
+        back_s = self._runner.now_s() - replaced_s
         if result.obstacle or not (
             planned.is_promised or (result.has_succeeded and lack in ("", NOT_SERVING))
         ):
@@ -91,18 +103,17 @@ class Replacing:
         result = self._step("backup", self._planned.backup)
         if not (result.has_succeeded and self._planned.kept_folder):
             return result
-        return self._tar("--create", "--directory=/", "--", self._planned.kept_folder.strip("/"))
+        return self._tar("--create", "--", f"{self._planned.kept_folder.strip('/')}/.")  # it may be a link
 
     def _set_up(self) -> tuple[str, StepResult]:
         """Return the name and the result of the last step that has run."""
         result = self._step("deploy", self._planned.deploy)
         if not result.has_succeeded:
             return "deploy", result
-        if (
-            self._planned.kept_folder
-            and not (copied := self._tar("--extract", "--directory=/")).has_succeeded
-        ):
-            raise Stopped(f"the kept folder was not put back: {copied.log or copied.obstacle}")
+        if self._planned.kept_folder:
+            copied = self._tar("--extract", "--keep-directory-symlink")
+            if not copied.has_succeeded:
+                raise Stopped(f"the kept folder was not put back: {copied.log or copied.obstacle}")
         return "restore", self._step("restore", self._planned.restore)
 
     def _step(self, name: str, step: PlannedStep | None) -> StepResult:
@@ -110,7 +121,8 @@ class Replacing:
         return run_step(name, step, self._runner, ["-e", variables]) if step else StepResult()
 
     def _tar(self, *arguments: str) -> StepResult:
-        step = PlannedStep(limit_s=COPY_S, command=["tar", f"--file={KEPT}", *arguments], nodes=[self._host])
+        command = ["sh", "-c", TAR, "tar", f"--file={KEPT}", "--directory=/", *arguments]
+        step = PlannedStep(limit_s=COPY_S, command=command, nodes=[self._host])
         return run_step("kept_folder", step, self._runner)
 
     def _await_return(self, limit_s: float) -> str:
@@ -121,13 +133,12 @@ class Replacing:
             raise Stopped("the site has no map")
         cartographer = Cartographer.of_plan(plan, self._runner.rehearsing.hosts)
         serving = Serving(self._run)
-        has_only_urls = all(part.is_url for part in plan.load)  # a command may take any time
         began_s = time.monotonic()
         while True:
             now = cartographer.sockets(WINDOW_S if plan.site.has_peers else 0.0)
             missing = next(missing_parts(maps.before, now, plan.site.peer_groups, plan.site.accepted), None)
             lack = next(iter(now.problems.values()), missing.missing if missing else "")
-            if has_only_urls and not serving.has_served_since(self._record.replaced_s or 0.0):
+            if self._sees_requests and not serving.has_served_since(self._record.replaced_s or 0.0):
                 lack = lack or NOT_SERVING
             is_abandoned = any(now.abandoned.values())
             if not lack or time.monotonic() - began_s >= (
@@ -138,12 +149,11 @@ class Replacing:
 
     def _of_return(self, lack: str, back_s: float) -> Item:
         if not lack:
-            self._record.words = f"{'serves' if self._planned.backup else 'back'} after {took(back_s)}"
-            return Item(
-                name=self._host,
-                status=Status.PASSED,
-                sentence=f"The new {self._host} serves after {took(back_s)}.",
-            )
+            duration = took(back_s - CALM_S if self._sees_requests else back_s)
+            verb = "serves" if self._sees_requests else "runs"
+            self._record.words = f"{verb if self._planned.backup else 'back'} after {duration}"
+            sentence = f"The new {self._host} {verb} after {duration}."
+            return Item(name=self._host, status=Status.PASSED, sentence=sentence)
         if lack == NOT_SERVING:  # the judge decides that, from the history
             self._record.words = "does not serve"
             return self._unchecked(f"The new {self._host} runs, but was not seen to serve.")
@@ -184,12 +194,11 @@ class Replacing:
 
     def _second_cluster(self) -> Item | None:
         """Return the finding that the new host takes writes, but lacks one that a peer has."""
-        plan = self._run.plan
-        peers = [node for group in plan.site.groups if self._host in group.nodes for node in group.nodes]
-        peers = [node for node in dict.fromkeys(peers) if node != self._host]
-        for place in range(len(plan.store_writers)) if peers and not self._planned.backup else ():
+        if self._planned.backup or not self._peers:
+            return None
+        for place in range(len(self._run.plan.store_writers)):
             if self._has_first_write(place, self._host) is False:
-                having = [peer for peer in peers if self._has_first_write(place, peer)]
+                having = [peer for peer in self._peers if self._has_first_write(place, peer)]
                 if having:
                     return self._founded(having)
         return None

@@ -42,6 +42,10 @@ class _Rehearsal(SingleFault):
             yield f"Add `rehearse: true` to system.yml for the cells: {self.title}."
         elif rehearse and JOBS in self.variant.part and not self._is_possible(space):
             yield "Nothing is rehearsed: that needs a twin in containers, without reset steps."
+        elif (
+            rehearse and rehearse.renew and CERTIFICATES in self.variant.part and not self._is_possible(space)
+        ):
+            yield "`rehearse.renew` is not run: that needs twin.stand_ins.certificates in cluster.yml."
 
     def time_to_serve_ms(self, cell: GridCell, space: Space) -> int:
         """Return 0: a rehearsal has promises of its own."""
@@ -98,7 +102,10 @@ class Replaced(_Rehearsal):
 
 
 def _first_hosts(space: Space) -> dict[str, str]:
-    return {service: space.services.hosts(service)[0] for service in space.services.targets(is_pair=False)}
+    """Return the host to replace of each kind: the first one with an entry in `rehearse`, or else of all."""
+    named = replacements(space.system, space.cluster)
+    services = space.services.targets(is_pair=False)
+    return {name: min(space.services.hosts(name), key=lambda host: host not in named) for name in services}
 
 
 def _can_return(host: str, space: Space) -> bool:
