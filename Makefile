@@ -9,6 +9,8 @@ CONTEXT ?= feature
 PIPELINE ?= pipeline.yml
 PYTEST_ARGS ?=
 PART ?= 1/1
+FILES ?= tests/integration
+SINCE ?= HEAD
 BENCH ?=
 ARGS ?=
 PYTHON ?= python3
@@ -24,7 +26,7 @@ unexport PYTHONDONTWRITEBYTECODE
 export TESTBED_COMMAND := $(strip make $(MAKECMDGOALS) $(MAKEOVERRIDES))
 TESTBED = TESTBED_INVENTORY=$(INVENTORY) PYTHONPATH="$(CURDIR)/.collections" python -m ansible_collections.foundation.testbed.plugins.plugin_utils.project.command
 PYTEST = mkdir -p .cache/tmp && PYTHONPATH=.collections pytest -p no:pytest-ansible -o cache_dir=.cache/tests/$@ --basetemp=.cache/tmp/$@ --report-log=.cache/tests/$@.jsonl $(PYTEST_ARGS)
-LABS := --timeout=900 --ignore tests/integration/machines --ignore tests/integration/hosts tests/integration
+LABS := --timeout=900 --ignore tests/integration/machines --ignore tests/integration/hosts $(FILES)
 MACHINES = $(PYTEST) --timeout=1800
 # One worker more than CPUs, as many tests wait.
 WORKERS = --numprocesses $$(($$(nproc) + 1))
@@ -37,7 +39,7 @@ EXPLAIN_STATUS = { status=$$?; case $$status in \
   11) echo 'The search ended with the verdict unknown. make reports that as "Error 11".';; \
   esac; exit $$status; }
 
-.PHONY: help grid demo search shop gallery scenarios run contracts heal destroy purge test test-all test-labs pipeline unit unit-all browser nodes slow labs machines hosts molecule molecule-all lint lint-quick versions docs bench bench-faults bench-scale bench-search bench-bugs link-backends setup-run setup-shop setup-vm setup-dev integration vm vm-short apart
+.PHONY: help grid demo search shop gallery scenarios run contracts heal destroy purge test test-all test-labs test-changed covering pipeline unit unit-all browser nodes slow labs machines hosts molecule molecule-all lint lint-quick versions docs bench bench-faults bench-scale bench-search bench-bugs link-backends setup-run setup-shop setup-vm setup-dev integration vm vm-short apart
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -95,6 +97,12 @@ test-labs: export PASSED_LAB_TESTS = $(CURDIR)/.cache/tests/passed-lab-tests.txt
 test-labs: setup-dev ## Run the slow lab tests that need no virtual machine; resumes until all have passed (takes hours; PART=2/7)
 	python tests/suite.py slow --then labs
 	rm $(PASSED_LAB_TESTS)
+
+test-changed: setup-dev ## Run the slow lab tests that use a file that has changed (SINCE=HEAD)
+	python tests/covering.py changed $(SINCE)
+
+covering: setup-dev ## Run test-labs on the last commit, and measure which files each test uses (FILES=...)
+	python tests/covering.py measure
 
 pipeline: setup-dev ## Run the CI pipeline for CONTEXT=feature, main or release (on two cores, add ARGS='-e limit_scale=4')
 	ansible-playbook playbooks/pipeline.yml -e context=$(CONTEXT) -e pipeline=$(PIPELINE) $(ARGS)

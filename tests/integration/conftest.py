@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.foundation.testbed.tests.support.lab_sharing import LabScheduling, SharedLabs
+from ansible_collections.foundation.testbed.tests.support.marks import Marks
 from ansible_collections.foundation.testbed.tests.support.resuming import Resuming
 from ansible_collections.foundation.testbed.tests.support.rotation import Part
 from own_project import call
@@ -48,6 +49,8 @@ def pytest_configure(config):
     config.pluginmanager.register(SharedLabs(SHARED_LABS))
     if record := os.environ.get("PASSED_LAB_TESTS"):
         config.pluginmanager.register(Resuming(Path(record), is_worker=hasattr(config, "workerinput")))
+    if lists := os.environ.get("USED_LISTS"):
+        config.pluginmanager.register(Marks(Path(lists)))
 
 
 @pytest.hookimpl(trylast=True)

@@ -93,6 +93,7 @@ def disk() -> list[str]:
         and str(path) not in MARKS
         and not str(path).startswith("/var/lib/foundation-testbed/runs")
         and "ansible" not in str(path)
+        and not str(path).startswith("/dev/shm/covered-")  # see probes.py
     )
 
 
