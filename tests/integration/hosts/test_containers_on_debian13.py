@@ -44,8 +44,8 @@ SETTINGS = {
     "/sys/kernel/mm/transparent_hugepage/enabled": "never",
 }
 MODULES_BEFORE = "/run/modules-before-up"
-OF_EVERY_TWIN = re.compile(r"\w+_diag|nft?_reject\w*")
-"""The modules of the testbed's own map, and of the router of a twin."""
+OF_EVERY_TWIN = re.compile(r"loop|\w+_diag|nft?_reject\w*")
+"""The modules of the testbed's own disks and map, and of the router of a twin."""
 LIMITS = ("memory.max", "pids.max", "cpu.max")
 PRIVILEGED = "--privileged --pid=host --network=host --cgroupns=host --volume=/:/host"
 
