@@ -18,6 +18,7 @@ from ...records.origins import Origin
 from ...records.site_map import Text
 
 MAX_JOBS = 300
+LONGEST_ERROR = 195
 _ERROR = re.compile(r"(?i)error|fail|fatal|not found|denied|cannot|can't|could not|unable|no such")
 
 
@@ -70,9 +71,10 @@ class JobRun(JobState):
 
     @property
     def error_line(self) -> str:
-        """The first line of its output that speaks of an error, or else the last one."""
+        """The first and the last line of its output that speak of an error, or else its last line."""
         lines = [line.strip() for line in self.output.splitlines() if line.strip()]
-        return next(filter(_ERROR.search, lines), lines[-1] if lines else "")
+        errors = list(filter(_ERROR.search, lines)) or lines[-1:]
+        return " … ".join(dict.fromkeys(line[:LONGEST_ERROR] for line in (*errors[:1], *errors[-1:])))
 
 
 def wanted_jobs(jobs: Iterable[Job], origins: Sequence[Origin]) -> list[Job]:
@@ -109,6 +111,10 @@ def places_of(job: Job, origins: Sequence[Origin], output: str = "") -> list[str
     written = [origin for origin in own if origin.verb == "wrote"]
     named = [origin for origin in written if _is_named_in(origin.name, output, job)]
     defining = [origin for origin in own if _defines(origin, job)]
+    if not job.blocker:  # how it was switched on says little about what it does
+        defining = [origin for origin in defining if origin.verb not in ("started", "enabled")] or defining[
+            :1
+        ]
     further = [origin for origin in written if origin.name in job.files]
     words = set(re.split(r"[^A-Za-z0-9]+", job.name))
     packages = [
