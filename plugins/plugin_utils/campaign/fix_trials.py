@@ -14,9 +14,10 @@ from ..strategy.grid.boots import Missing
 from ..strategy.grid.cell_progress import MAX_VOID_RUNS, cell_records_name
 from ..strategy.grid.cell_words import cell_text
 from ..strategy.grid.columns import all_columns
+from ..strategy.grid.repeats import is_one_crash, with_longer_crash
 from ..strategy.grid_campaign import GridCampaign
 from ..strategy.outcome import Outcome
-from ..strategy.trial import Episode
+from ..strategy.trial import Episode, Trial
 from .cause_words import safe_remedy
 from .grid_tables import cell_name
 from .job import Job
@@ -79,11 +80,19 @@ class FixTrials:
         for trial in sorted(self._trials, key=running_runs):
             if running_runs(trial) < trial.missing_runs:
                 self._jobs += 1
-                scenario = self._campaign.scenario(trial.failing)
+                scenario = self._campaign.scenario(self._episode_of(trial))
                 return Job(
                     f"fix-{self._jobs}", scenario, trial, remedy=trial.remedy, only_boots=bool(trial.part)
                 )
         return None
+
+    def _episode_of(self, trial: _Trial) -> Episode:
+        """Return the episode to run. Its crash may have been too short for the restart that a remedy adds."""
+        episode = trial.failing
+        if trial.void and is_one_crash(episode.plan, self._campaign.space):
+            longer = Trial(episode.trial.purpose, with_longer_crash(episode.plan))
+            return episode.model_copy(update={"trial": longer})
+        return episode
 
     def record(self, job: Job, outcome: Outcome, records: Path | None) -> None:
         """Count a run."""

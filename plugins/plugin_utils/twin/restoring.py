@@ -18,7 +18,7 @@ from ...module_utils.containers.deployed_disks import DeployedDisks
 from ...module_utils.containers.twin_state import DEPLOYED
 from ...module_utils.lab.cgroup import Limits
 from ...module_utils.lab.command import LabError, wait_until
-from ...module_utils.services import PeerGroup
+from ...module_utils.services import PeerGroup, short_name
 from ..engine.answers import Answer, problem_of
 from ..engine.hosts import Host, Hosts
 from ..engine.looking import WINDOW_S, Cartographer
@@ -36,6 +36,7 @@ from .unaided_boot import BootLack, boot_lacks
 
 ON_VMS = "only containers keep a copy of their disks"
 NOT_HEALTHY = "the restored site is not healthy"
+HELD_UP_S = 10.0
 HEALTH_S = 30.0
 """How long a restored site may take to become healthy, besides twice its longest outage."""
 HEALTH_AFTER_PLAYBOOKS_S = 90.0
@@ -141,7 +142,7 @@ class Restorer:
         obstacle = self._obstacle(state)
         if obstacle or not (state and self.disks):
             if state:
-                self._ask_readiness(state, stopping=False)  # a playbook may start units only on a change
+                self._ask_readiness(state, unwanted={})  # a playbook may start units only on a change
             return obstacle
         (self.folder / UNFINISHED).touch()
         self.disks.restore(self.limits)
@@ -190,7 +191,7 @@ class Restorer:
     def start_units(self) -> None:
         """Start what ran on hosts that have just booted from their copies, and stop what did not."""
         if state := DeployedState.read(self.folder):
-            self._ask_readiness(state, stopping=True)
+            self._ask_readiness(state, unwanted={name: host.stopped for name, host in state.hosts.items()})
         (self.folder / UNFINISHED).unlink(missing_ok=True)
 
     def await_deployed(self, interrupted: Callable[[], bool]) -> Lack | None:
@@ -224,9 +225,13 @@ class Restorer:
         return health_s + 2 * self.longest_outage_s
 
     def _await(self, state: DeployedState, health_s: float, interrupted: Callable[[], bool]) -> Lack | None:
-        deadline_s = time.monotonic() + self._patience_s(state, health_s)
+        began_s = time.monotonic()
+        deadline_s = began_s + self._patience_s(state, health_s)
         while True:
-            lack = self._ask_readiness(state, stopping=False) or self._difference(state.site_map)
+            # A unit that had failed in the deployment may hang in its start, and hold up those after it.
+            is_late = time.monotonic() - began_s >= HELD_UP_S
+            failed = {name: host.failed for name, host in state.hosts.items() if is_late}
+            lack = self._ask_readiness(state, unwanted=failed) or self._difference(state.site_map)
             if not lack and (problem := try_loads(self.loads, self.hosts, self._agent)):
                 lack = Lack(problem)
             if not lack and state.floating_addresses:
@@ -245,16 +250,19 @@ class Restorer:
         )
         return next((Lack(one.words, one.nodes[0]) for one in found), None)
 
-    def _ask_readiness(self, state: DeployedState, stopping: bool) -> Lack | None:
+    def _ask_readiness(self, state: DeployedState, unwanted: Mapping[str, Sequence[str]]) -> Lack | None:
         """Let each host start the units that it lacks; returns the first thing that the site lacks."""
         agent = self._agent
 
         def ask(host: Host) -> Answer:
             deployed = state.hosts.get(host.name, DeployedHost())
             wanted = list(dict.fromkeys([*deployed.started, *host.settings.units]))
+            wanted_names = set(map(short_name, wanted))
             request = {
                 "wanted": wanted,
-                "unwanted": [unit for unit in deployed.stopped if stopping and unit not in wanted],
+                "unwanted": [
+                    unit for unit in unwanted.get(host.name, ()) if short_name(unit) not in wanted_names
+                ],
                 "systems": host.settings.systems,
                 "own_parts": host.settings.tiers,
                 "values": host.settings.client_values,

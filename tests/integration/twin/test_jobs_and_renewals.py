@@ -48,7 +48,7 @@ CERTIFICATES = {
 
 
 def results_of(tmp_path_factory, kind, subnet, further_plays, **keys):
-    name = kind[:4]
+    name = f"one{kind[:4]}"
     site = one_host_site.write_twin(
         tmp_path_factory.mktemp(name) / "site", name, subnet, False, further_plays
     )

@@ -41,9 +41,9 @@ def with_restore(site, name, **keys):
 
 
 def test_each_mistake_is_found_with_its_file(tmp_path):
-    site = one_host_site.write_twin(tmp_path / "site", "forum", "10.77.246.0/24", has_mistakes=True)
-    with cluster(site, "forum"):
-        with_restore(site, "forum")
+    site = one_host_site.write_twin(tmp_path / "site", "onewrong", "10.77.246.0/24", has_mistakes=True)
+    with cluster(site, "onewrong"):
+        with_restore(site, "onewrong")
         summary = grid(site, 10, "--only", "scheduled jobs,certificates renewed,replaced")
     where = {finding.kind: finding.diagnosis.where[0] for finding in summary.findings}
     assert where.keys() == MISTAKES.keys()
@@ -70,9 +70,9 @@ def test_the_corrected_site_passes_unedited_and_with_a_restore_unless_the_backup
 
 
 def test_a_unit_that_no_request_reaches_fails_if_it_comes_back_too_late(tmp_path):
-    site = one_host_site.write_twin(tmp_path / "site", "late", "10.77.248.0/24", further_plays=SLOW_START)
-    with cluster(site, "late"):
-        one_host_site.change_system(site, "late", single_points={"forum": "8s"})
+    site = one_host_site.write_twin(tmp_path / "site", "onelate", "10.77.248.0/24", further_plays=SLOW_START)
+    with cluster(site, "onelate"):
+        one_host_site.change_system(site, "onelate", single_points={"forum": "8s"})
         summary = grid(site, 10, "--only", "stopped")
     by_unit = {cell.id.row.unit: cell for cell in summary.grid.cells}
     (finding,) = summary.findings

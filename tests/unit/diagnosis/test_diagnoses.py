@@ -140,6 +140,12 @@ def holding(node, from_s=0, to_s=20):
     return Holding(address=FLOATING, node=node, from_s=from_s, to_s=to_s)
 
 
+@pytest.mark.parametrize(("folder", "is_script"), [("/run/systemd/generator.late", True), ("/lib", False)])
+def test_a_crash_that_systemd_has_not_seen_is_explained_by_an_init_script(folder, is_script):
+    found = after_crash(exits=[], nginx={"Restart": "no", "FragmentPath": f"{folder}/nginx.service"})
+    assert ("/etc/init.d" in found.why[0], found.remedy) == (is_script, None)
+
+
 def test_a_missing_restart_policy_names_its_setting_its_template_and_a_remedy_for_the_whole_tier():
     found = after_crash(nginx={"Restart": "no"})
     assert found.why == ["systemd does not restart nginx after a crash (Restart=no)."]

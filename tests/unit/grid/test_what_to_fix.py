@@ -7,6 +7,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.values import parse_duration
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
     grid_tables,
     publish,
@@ -175,6 +176,13 @@ def test_a_remedy_that_fails_once_or_cannot_be_judged_is_not_offered(remedied):
     grid = grid_with(remedied)
     assert (grid.summary.findings[0].fix.has_held, offered_files(grid)) == (False, [])
     assert "mistakes.md#a-service-is-not-restarted" in grid.text
+
+
+def test_a_crash_that_was_too_short_for_a_remedy_is_made_longer():
+    grid = grid_with(lambda count: {"void": "undecided", "reason": "Slow."} if count == 1 else {}, labs=2)
+    lengths_s = [parse_duration(job.scenario["conditions"][0]["for"]) for job in grid.remedied_runs]
+    assert max(lengths_s) == 4 * lengths_s[0]
+    assert grid.summary.findings[0].fix.has_held
 
 
 def test_no_remedy_is_tried_without_a_copy_or_after_an_interrupt():

@@ -109,6 +109,21 @@ def test_a_healthy_site_needs_no_playbooks(site):
     assert site.first_start == (["app.service"], ["spare.service"])
 
 
+@pytest.mark.parametrize(("held_up_s", "stopped"), [(0, ["broken"]), (60, [])])
+def test_a_late_site_stops_the_units_that_had_failed_unless_a_tier_has_them(
+    site, monkeypatch, held_up_s, stopped
+):
+    monkeypatch.setattr(restoring, "HELD_UP_S", held_up_s)
+    failed = [
+        Unit(name=name, state="failed", sub_state="failed") for name in ("broken.service", "own.service")
+    ]
+    site.answers["survey"]["units"] = [*UNITS, *(unit.model_dump() for unit in failed)]
+    site.restorer.keep()
+    site.settings.units.append("own.service")
+    site.restore()
+    assert [request["unwanted"] for task, request in site.asked if task == "start_site"][-1] == stopped
+
+
 def test_a_unit_of_a_tier_is_started_even_if_it_was_down_after_the_deployment(site):
     site.restorer.keep()
     site.settings.units.append("spare.service")

@@ -11,6 +11,9 @@ from ..diagnosis import Diagnosis, Topic
 from ..down_unit import DownUnit, end_words
 from .start_limit import WITHOUT_LIMIT, pause_settings
 
+OF_INIT_SCRIPTS = "/run/systemd/generator.late/"
+"""Where systemd writes a unit for each script in /etc/init.d."""
+
 
 def restarts_after(policy: str, result: str) -> bool:
     """Return whether systemd restarts a unit with this result, as in the table of systemd.service(5)."""
@@ -27,6 +30,8 @@ def restarts_after(policy: str, result: str) -> bool:
 def diagnose(down: DownUnit) -> Diagnosis | None:
     """Explain a unit that has ended without being asked to, and that systemd is told not to restart."""
     ended = down.last_exit
+    if ended is None and down.booted_s is None and down.facts.file.startswith(OF_INIT_SCRIPTS):
+        return _of_init_script(down)
     if ended is None or ended.asked or not ended.result:
         return None
     is_excluded = ended.code == "exited" and str(ended.status) in down.facts.no_restart_after
@@ -53,6 +58,20 @@ def diagnose(down: DownUnit) -> Diagnosis | None:
         where=places.of_settings(down.scene, down.node, down.unit),
         topic=Topic.NOT_RESTARTED,
         remedy=down.remedy("restart", of_unit=[WITHOUT_LIMIT] if has_exited else [], of_service=of_service),
+    )
+
+
+def _of_init_script(down: DownUnit) -> Diagnosis:
+    why = [
+        f"systemd starts {down.name} with a script in /etc/init.d, and does not notice its end.",
+        "Give it a unit of its own that runs the program in the foreground, with Restart=on-failure.",
+    ]
+    return Diagnosis(
+        title=f"{down.name} stays down after a crash",
+        cause=f"{down.name} not restarted",
+        why=why,
+        where=places.of_settings(down.scene, down.node, down.unit),
+        topic=Topic.NOT_RESTARTED,
     )
 
 

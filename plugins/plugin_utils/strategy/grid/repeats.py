@@ -70,12 +70,21 @@ def needed_stretch(progress: CellProgress, usual: FaultPlan) -> int:
     late_s = max([0.0, *(episode.outcome.site.late_s for episode in progress.void)])
     needed_ms = min(1000 * LATE_MARGIN * late_s, LONGEST_FAULT_MS)  # a node's records may claim any delay
     missed_lengths = max((int(needed_ms // fault.for_ms) for fault in usual.faults), default=0)
-    if undecided and _is_one_crash(usual, progress.space):
+    if undecided and is_one_crash(usual, progress.space):
         longest = max(LONGEST_FAULT_MS // usual.faults[0].for_ms, 1)
         return min(int(CRASH_FACTOR ** len(undecided)), longest) + missed_lengths
     return 1 + len(undecided) + missed_lengths
 
 
-def _is_one_crash(plan: FaultPlan, space: Space) -> bool:
+def with_longer_crash(plan: FaultPlan) -> FaultPlan:
+    """Return a plan with one crash, in which a slow restart has more time."""
+    (crash,) = plan.faults
+    for_ms = max(min(CRASH_FACTOR * crash.for_ms, LONGEST_FAULT_MS), crash.for_ms)
+    duration_ms = plan.duration_ms + for_ms - crash.for_ms
+    return plan._replace(faults=(crash._replace(for_ms=for_ms),), duration_ms=duration_ms)
+
+
+def is_one_crash(plan: FaultPlan, space: Space) -> bool:
+    """Return whether a plan has only one fault, which is a crash."""
     names = [fault.variant for fault in plan.faults]
     return len(names) == 1 and space.choices[names[0]].kind.crashes(space.params(names[0]))
