@@ -110,7 +110,7 @@ def _command_of(table: Path, line: CronLine) -> str:
 
 def _name_of(table: Path, line: CronLine) -> str:
     place = f"{table.name}'s crontab" if table.parent in USERS_TABLES else str(table.relative_to("/etc"))
-    return f"{place}: {line.title or main_program(_command_of(table, line))}"
+    return f"{place}: {line.title.removesuffix('.') or main_program(_command_of(table, line))}"
 
 
 def _why_skipped(script: Path) -> str:

@@ -154,6 +154,18 @@ def test_the_runs_of_a_job_decide_its_result_on_the_worst_host(tries, status):
     assert (item.status, item.hosts[-1]) == (status, "b")
 
 
+@pytest.mark.parametrize(
+    ("output", "quoted"),
+    [
+        ("starting\ndone\n", "done"),
+        ("An error was met:\n\n  no lock\nbye", "An error was met: no lock"),
+        ("error 1\nerror 2\nerror 3\nbye", "error 1 … error 3"),
+    ],
+)
+def test_a_failed_job_is_quoted_with_its_first_and_last_error(output, quoted):
+    assert JobRun(job=job(), has_ended=True, from_s=0, to_s=1, output=output).error_line == quoted
+
+
 def test_a_job_gets_the_outside_calls_of_its_own_host_and_time_unless_they_happen_anyway():
     hosts = {
         name: SimpleNamespace(interfaces={"eth0": IPv4Interface(f"10.0.0.{last}/24")})

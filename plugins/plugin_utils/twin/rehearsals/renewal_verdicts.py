@@ -154,7 +154,8 @@ def _failed_challenge(renewal: Renewal, attempt: Attempt) -> tuple[str, str, lis
 
 def _not_ordered(renewal: Renewal) -> tuple[str, str, list[str]]:
     name = renewal.certificate.name
-    why = [f"{run.job.name} on {run.job.host} {_ending(run)}." for run in renewal.of_clients[:SHOWN]]
+    own = [run for run in renewal.of_clients if run.job.host in renewal.certificate.paths]
+    why = [f"{run.job.name} on {run.job.host} {_ending(run)}." for run in (own or renewal.of_clients)[:SHOWN]]
     if renewal.step and renewal.step.failure:
         why.append(f"{renewal.step.failure}.")
     if renewal.only_at_start:

@@ -72,7 +72,8 @@ class JobRun(JobState):
     @property
     def error_line(self) -> str:
         """The first and the last line of its output that speak of an error, or else its last line."""
-        lines = [line.strip() for line in self.output.splitlines() if line.strip()]
+        joined = re.sub(r":[ \t]*\n\s*", ": ", self.output)  # such a line only announces the next
+        lines = [line.strip() for line in joined.splitlines() if line.strip()]
         errors = list(filter(_ERROR.search, lines)) or lines[-1:]
         return " … ".join(dict.fromkeys(line[:LONGEST_ERROR] for line in (*errors[:1], *errors[-1:])))
 
