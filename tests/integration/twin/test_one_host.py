@@ -65,7 +65,7 @@ def test_the_corrected_site_passes_unedited_and_with_a_restore_unless_the_backup
         cell.id.fault for cell in unedited.grid.possible
     }
     assert len(unedited.grid.offers) == 1
-    assert [cell.state for cell in sealed.grid.possible] == ["not checked"]
+    assert [cell.state for cell in sealed.grid.possible] == ["held", "not checked"]
     assert "host not replaced" in kinds(lost)
 
 

@@ -5,6 +5,7 @@
 Each archive in `twins/` is the example site with its four mistakes after `new`, `up` and a run on containers,
 without the HTML pages. `0.22.1.tar.xz`, of the commit bd8f4e64, also has a search with a grid and one
 without. `0.28.4.tar.xz`, of 3afe77ac, has a whole grid with the runs of its findings, and a baseline.
+`0.31.0.tar.xz`, of 778b8f5f, has the crashes and pauses of two units.
 """
 
 from __future__ import annotations
@@ -25,8 +26,8 @@ from ansible_collections.foundation.testbed.tests.support.stored_campaigns impor
 
 COLLECTIONS = Path(__file__).parents[3] / ".collections"
 ARCHIVES = Path(__file__).with_name("twins")
-CAMPAIGNS = {"0.22.1": 2, "0.28.4": 1}
-RUNS = {"0.22.1": 4, "0.28.4": 5}
+CAMPAIGNS = {"0.22.1": 2, "0.28.4": 1, "0.31.0": 1}
+RUNS = {"0.22.1": 4, "0.28.4": 5, "0.31.0": 4}
 
 
 @pytest.fixture(params=sorted(path.name.removesuffix(".tar.xz") for path in ARCHIVES.iterdir()))
