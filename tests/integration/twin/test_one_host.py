@@ -69,6 +69,7 @@ def test_the_corrected_site_passes_unedited_and_with_a_restore_unless_the_backup
     assert "host not replaced" in kinds(lost)
 
 
+@pytest.mark.alone
 def test_a_unit_that_no_request_reaches_fails_if_it_comes_back_too_late(tmp_path):
     site = one_host_site.write_twin(tmp_path / "site", "onelate", "10.77.248.0/24", further_plays=SLOW_START)
     with cluster(site, "onelate"):
