@@ -14,6 +14,8 @@ minor_changes:
   - >-
     If a download of a twin fails, ``testbed up`` names the authorities that only this machine trusts.
   - >-
+    ``testbed up`` says if a host with a failed unit has run out of memory.
+  - >-
     ``make test-changed`` runs the slow lab tests that use a changed file, and ``make covering`` measures which those are.
 bugfixes:
   - >-

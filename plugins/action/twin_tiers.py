@@ -20,7 +20,7 @@ from ..plugin_utils.system.tiers import tier_places
 from ..plugin_utils.twin import units_key
 from ..plugin_utils.twin.absent_hosts import AbsentHosts
 from ..plugin_utils.twin.call_watch import watching_calls, with_stored_calls
-from ..plugin_utils.twin.failed_units import failed_units, sentences_on
+from ..plugin_utils.twin.failed_units import failed_units, memory_advice, sentences_on
 from ..plugin_utils.twin.inputs import stored
 from ..plugin_utils.twin.load_proposal import load_lines
 from ..plugin_utils.twin.load_search import find_loads
@@ -76,7 +76,8 @@ class ActionModule(TwinAction):
                 for host in tier_places(members, cluster.node_groups())[tier]:
                     listed_units[host] += units
         failed = {host: failed_units(survey) for host, survey in surveys.items()}
-        for sentence in (*sentences_on(failed), *units_key.differences(listed_units, surveys)):
+        advice = memory_advice(surveys, self.lab.file)
+        for sentence in (*sentences_on(failed), *advice, *units_key.differences(listed_units, surveys)):
             Display().display(f"units     {sentence}")
         ordered = standing_in_of(self.lab, self.paths, self.variables).ordered_names()
         for system in cluster.system_names():

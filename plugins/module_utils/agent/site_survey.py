@@ -16,7 +16,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ..linux import engine_containers
+from ..linux import engine_containers, own_limits
 from ..linux.container_units import booted_wall_s
 from ..linux.engine_containers import STARTERS, engine_of
 from ..linux.processes import of_units
@@ -55,6 +55,7 @@ def survey(named: Sequence[str]) -> dict[str, Any]:
         ],
         "ports": listening_ports(),
         "addresses": addresses(),
+        "memory_kills": own_limits.oom_kills() or 0,
     }
 
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
+from ...module_utils.words import listed
 from ..inputs.printable import printable
 from .running import Survey, short_unit
 from .units_key import on_hosts
@@ -20,6 +21,15 @@ def failed_units(survey: Survey) -> list[str]:
         if has_failed and unit.is_touched and not (unit.is_base or unit.is_transient):
             names.append(short_unit(unit.name))
     return names
+
+
+def memory_advice(surveys: Mapping[str, Survey], file: str) -> Iterator[str]:
+    """Yield a sentence if hosts with a failed unit have run out of memory."""
+    if hosts := [printable(host) for host, own in surveys.items() if own.memory_kills and failed_units(own)]:
+        yield (
+            f"The kernel has killed processes on {listed(hosts)} for lack of memory. "
+            f"Raise resource_limits.memory in {file}, and run `testbed down` and `testbed up`."
+        )
 
 
 def sentences_on(units_by_host: Mapping[str, Sequence[str]]) -> Iterator[str]:

@@ -99,6 +99,7 @@ class Survey(BaseModel):
     """Those of the `real_names` that do not start at boot."""
     ports: list[int] = []
     addresses: list[str] = []
+    memory_kills: int = 0
 
     @property
     def services(self) -> list[str]:

@@ -13,12 +13,14 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.linux import failed_units
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin import kernel_limits, unit_logs
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.failed_units import memory_advice
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.failure import explain_failure
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.inherited_limits import limits_behind
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.playbooks import (
     FailedTask,
     PlaybookResult,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.running import Survey, Unit
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -152,3 +154,9 @@ def test_a_failed_download_names_the_authorities_that_only_this_machine_trusts(m
         explain_failure(result, {}, None, lab, Path("log"), own_authorities=list(map(Path, own)))
     )
     assert ("trusted_authorities: [/ca/company.crt]" in text) == is_advised
+
+
+@pytest.mark.parametrize(("state", "kills", "count"), [("failed", 3, 1), ("failed", 0, 0), ("active", 3, 0)])
+def test_more_memory_is_advised_if_a_host_with_a_failed_unit_has_run_out_of_it(state, kills, count):
+    survey = Survey(units=[Unit(name="core.service", state=state)], memory_kills=kills)
+    assert len(list(memory_advice({"lists": survey}, "cluster.yml"))) == count
