@@ -9,7 +9,9 @@ from ..judge.outages import longest
 from ..records.judgement import LOAD_FAILS, LOST_WRITES, OUTAGE
 from ..records.kind import Kind
 from ..records.rehearsal import Item, Rehearsal, Status
+from . import places
 from .diagnosis import Diagnosis
+from .failed_requests import requests_in
 from .scene import Scene
 
 EDGE_S = 0.5
@@ -22,6 +24,8 @@ def diagnose_rehearsal(scene: Scene, rehearsal: Rehearsal, kind: str) -> Diagnos
             why = [scene.shortened(line) for line in (item.sentence, *item.why)]
             title = scene.shortened(item.title)
             return Diagnosis(title=title, cause=title, why=why, log=item.log, where=item.where)
+    if kind == LOAD_FAILS and scene.plan.replacement:
+        return _of_new_host(scene, rehearsal)
     if kind in (OUTAGE, LOAD_FAILS):
         return _of_outage(scene, rehearsal)
     if kind == LOST_WRITES or Kind.read(kind).is_of_check:
@@ -48,6 +52,23 @@ def _of_outage(scene: Scene, rehearsal: Rehearsal) -> Diagnosis | None:
     if len(job.hosts) > 1 and max(to_s for _from_s, to_s in job.periods_s[:1]) > job.periods_s[1][0]:
         why.append("These hosts start it at the same time.")
     return Diagnosis(title=title, cause=title, why=why, where=job.where)
+
+
+def _of_new_host(scene: Scene, rehearsal: Rehearsal) -> Diagnosis | None:
+    """Explain requests that still fail after a host has been replaced."""
+    if failed := rehearsal.having(Status.FAILED):
+        return diagnose_rehearsal(scene, rehearsal, failed[0].kind)
+    fault = scene.plan.replacement
+    outage = longest(scene.results.outages)
+    if not (fault and outage) or rehearsal.left_out:
+        return None
+    host = fault.targets[0]
+    title = f"The new {scene.names(host)} does not serve"
+    why = ["Its steps have succeeded, and its units run.", requests_in(scene, outage).seen]
+    called = (flow.callee for flow in scene.site_map.flows if flow.grows and flow.callee.host == host)
+    units = [callee.unit for callee in called if callee.unit]
+    where = places.of_configuration(scene, host, units[0]) if units else []
+    return Diagnosis(title=title, cause=title, why=why, where=where)
 
 
 def _of_restore(scene: Scene, rehearsal: Rehearsal) -> Diagnosis | None:

@@ -28,13 +28,17 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler i
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.exits import Exit, NodeExits
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.host_facts import HostFacts
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Judgement
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import (
+    LOAD_FAILS,
+    Judgement,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_lines import LogLine
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_message import level_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.origins import Origin
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage import Holding, Outage
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_back import Loss
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.rehearsal import Rehearsal
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import JudgedFault, Results
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.site_map import RunMaps
@@ -144,6 +148,15 @@ def holding(node, from_s=0, to_s=20):
 def test_a_crash_that_systemd_has_not_seen_is_explained_by_an_init_script(folder, is_script):
     found = after_crash(exits=[], nginx={"Restart": "no", "FragmentPath": f"{folder}/nginx.service"})
     assert ("/etc/init.d" in found.why[0], found.remedy) == (is_script, None)
+
+
+def test_requests_that_fail_after_a_replacement_are_blamed_on_the_new_host_and_its_server():
+    replacing = {"type": "action", "name": "rehearse_replacement", "nodes": ["lb1"]}
+    failed = scene(replacing, LOAD_FAILS, outages=[UNTIL_HEAL])
+    failed.results.rehearsal = Rehearsal(fault="one", from_s=2, to_s=12, replaced_s=3)
+    found = diagnose(failed, [LOAD_FAILS])[LOAD_FAILS]
+    assert (found.title, found.where) == ("The new lb1 does not serve", ["lb.yml:3 wrote /etc/haproxy/a.cfg"])
+    assert "status 503" in found.why[1]
 
 
 def test_a_missing_restart_policy_names_its_setting_its_template_and_a_remedy_for_the_whole_tier():
