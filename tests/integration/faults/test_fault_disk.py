@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import statistics
+import subprocess
 
 import power_lab
 import pytest
@@ -12,7 +13,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.power import po
 from ansible_collections.foundation.testbed.plugins.module_utils.power.switch_container import ContainerSwitch
 from power_lab import END_S
 from support import NODES, wait_until
-from test_fault_power import UNIT, begin, entries, paths, programs, proof, soon
+from test_fault_power import UNIT, begin, entries, paths, programs, proof
 
 pytestmark = pytest.mark.lab
 __all__ = ["paths"]
@@ -29,6 +30,7 @@ for _ in range(3):
     print(time.monotonic() - began)
 os.unlink("/var/tmp/probe")
 """
+WRITE_AND_CONFIRM = "while echo >> /srv/lost; do echo; sleep 0.05; done"
 
 
 @pytest.fixture(autouse=True)
@@ -76,18 +78,21 @@ def test_a_disk_that_fails_comes_back_with_what_had_reached_it(lab, paths, tmp_p
 
 
 def test_a_power_cut_loses_what_was_not_fsynced(lab, paths, tmp_path):
+    """The node writes until the cut, as another lab's work can make the kernel flush every disk earlier."""
     lab.on("n3", "echo kept > /srv/kept && sync /srv/kept && sync /srv")
-    timeline = soon()
-    job = begin(
-        paths, tmp_path, ("cut", "n3", "crash", 5, 11), timeline=timeline, more={"lose_unsynced": True}
-    )
-    timeline.wait_for(3)
-    lab.on("n3", "echo kept > /srv/lost")
-    assert power.await_end(paths, job["run"], END_S)
+    with subprocess.Popen(lab.ssh_command("n3", WRITE_AND_CONFIRM), stdout=subprocess.PIPE) as writer:
+        try:
+            assert writer.stdout.read(1)
+            job = begin(paths, tmp_path, ("cut", "n3", "crash", 0, 6), more={"lose_unsynced": True})
+            assert power.await_end(paths, job["run"], END_S)
+        finally:
+            writer.kill()
+        confirmed = 1 + len(writer.stdout.read())
     record = proof(tmp_path, "n3", "cut")
     assert record["synced_kept"] and record["unsynced_lost"]
     wait_until(lambda: ContainerSwitch(paths, "n3").answers(), "n3 answers")
-    assert lab.on("n3", "cat /srv/kept /srv/lost 2>/dev/null; rm -f /srv/kept /srv/lost").strip() == "kept"
+    assert lab.on("n3", "cat /srv/kept && rm /srv/kept").strip() == "kept"
+    assert int(lab.on("n3", "cat /srv/lost | wc --bytes; rm -f /srv/lost")) < confirmed
     wait_until(lambda: "active" in lab.on("n3", f"systemctl is-active {UNIT}", check=False), UNIT)
 
 
