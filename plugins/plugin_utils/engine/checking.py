@@ -32,7 +32,7 @@ from ..judge.rules.named_checks import is_stuck
 from ..plan.programs import checks_part
 from ..plan.timeline import Placed, draw_timeline, having
 from ..records.plan_checks import PlannedCheck
-from ..records.rehearsal import Rehearsal
+from ..records.rehearsal import left_out_of
 from ..records.run_state import Refused
 from ..records.sightings import AFTER, ASKED, BEFORE, CHECKS, Seen
 from ..system import counting_query
@@ -157,15 +157,9 @@ def close_checks(run: Run, hosts: Hosts, user: User) -> None:
     asking.finish(last, has_recovered)
 
 
-def _left_out(run: Run) -> list[str]:
-    """Return the replaced host if it has not come back, and need not."""
-    rehearsal = Rehearsal.read(run.folder)
-    return rehearsal.left_out if rehearsal else []
-
-
 def await_health(run: Run, hosts: Hosts, user: User, wait_s: float) -> bool:
     """Wait until the system is healthy on all its nodes; returns whether it is."""
-    waiting = [name for name in run.plan.checks.nodes if name not in _left_out(run)]
+    waiting = [name for name in run.plan.checks.nodes if name not in left_out_of(run.folder)]
     deadline_s = time.monotonic() + wait_s
     question = {"system": run.plan.scenario.system, "timeout_s": 1.0, "run": run.name}
     while True:

@@ -16,6 +16,7 @@ from ...module_utils.values import parse_run_name
 from ..records import run_folder
 from ..records.ledger_entry import number
 from ..records.node_archive import BadArchive, unpack
+from ..records.rehearsal import left_out_of
 from ..records.uncollected import note_uncollected
 from ..version import VERSION
 from .answers import Answer, problem_of
@@ -42,7 +43,8 @@ def collect_all(run: Run, hosts: Hosts, user: User) -> None:
     names = uncollected(run)
     helped_s = _run_recovery_steps(run, hosts, names)
     await_whole(run, hosts, user)
-    close_stores(run, hosts, user, is_whole(run))
+    # Without its replaced host, a site cannot be whole; the other hosts must still have the data.
+    close_stores(run, hosts, user, is_whole(run) or bool(left_out_of(run.folder)))
     hosts.each(lambda _run, host: collect(run, host, user, helped_s), run, names)
 
 

@@ -85,3 +85,9 @@ class Rehearsal(BaseModel):
     def write(self, folder: Path) -> None:
         """Replace the record of a run."""
         write_json(folder / NAME, self.model_dump(mode="json", exclude_defaults=True))
+
+
+def left_out_of(folder: Path) -> list[str]:
+    """Return the host that a run has replaced, if that host has not come back, and need not."""
+    rehearsal = Rehearsal.read(folder)
+    return rehearsal.left_out if rehearsal else []

@@ -86,6 +86,8 @@ def replace(site, name, status, **how):
 def test_a_galera_node_rejoins_unless_its_playbook_founds_a_cluster_on_the_first_host(tmp_path):
     load = f"mysql://app:secret@{','.join(ADDRESSES[::-1])}/app"
     with twin(tmp_path, "founder", "10.77.244.0/24", GALERA, load=load) as site:
+        undeployed = replace(site, "founder", 0, deploy="false")
+        call(site, "reset")
         correct = replace(site, "founder", 0, rejoins=True)
         mistaken = replace(
             site,
@@ -93,6 +95,8 @@ def test_a_galera_node_rejoins_unless_its_playbook_founds_a_cluster_on_the_first
             10,
             deploy={"playbook": "site.yml", "arguments": "-e '{\"always_founds\": true}'"},
         )
+    assert undeployed.rehearsal.left_out == ["db1"]
+    assert [check.verdict for check in undeployed.checks] == ["pass"]
     assert [item.status for item in correct.rehearsal.items] == ["passed"]
     assert "second cluster" in kinds(mistaken)
     assert "site.yml:" in mistaken.rehearsal.items[-1].where[0]
