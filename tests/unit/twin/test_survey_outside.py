@@ -28,6 +28,7 @@ def warning_on(proposal, words):
     [
         ({"tasks": "[community.crypto.acme_certificate: {}]"}, "acme_certificate in site.yml:2"),
         ({"tasks": "[include_role: {name: geerlingguy.certbot}]"}, "role geerlingguy.certbot"),
+        ({"tasks": "[{include_role: {name: '{{ item }}'}, loop: [web, lego]}]"}, "role lego"),
         ({"texts": role(tasks="- apt: {name: [nginx, python3-certbot-nginx]}")}, "role r"),
         (
             {"tasks": "[command: '{{ a }} -c']", "shared": {"a": "/usr/bin/dehydrated"}},

@@ -12,7 +12,7 @@ from ipaddress import IPv4Address, IPv6Address
 
 from .addresses import as_address
 from .hosts import Host
-from .variables import words_of
+from .variables import leaves, words_of
 
 _FLOATING_NAME = re.compile(
     r"(?<![a-z])(vips?|floating|(virtual|shared|failover)_?(ip|addr)\w*|(keepalived|vrrp)_(ip|addr)\w*)(?![a-z])",
@@ -54,8 +54,9 @@ class Placement:
 
 
 def instances_of(host: Host) -> Iterator[Instance]:
-    """Yield the instances in a host's templates, files and tasks."""
-    for text in host.texts.values():
+    """Yield the instances in a host's templates, files and tasks, and in its inventory variables."""
+    in_variables = [text for value in host.from_inventory.values() for _path, text in leaves(value)]
+    for text in (*host.texts.values(), *in_variables):
         before, *instances = text.split("vrrp_instance")
         if blocks := _ADDRESS_BLOCK.findall(before):
             yield Instance(blocks, ())

@@ -18,6 +18,7 @@ from .variables import UNKNOWN, Variables
 
 MAX_TASKS = 20000
 MAX_DEPTH = 30
+MAX_ITEMS = 1000
 SUFFIXES = (".yml", ".yaml", ".json", "")
 YAML_FOLDERS_OF_ROLES = ("defaults", "vars", "meta", "tasks", "handlers")
 KEYWORDS = frozenset({
@@ -63,6 +64,16 @@ class Task:
     def short_module(self) -> str:
         """The module's name without its collection."""
         return self.module.rpartition(".")[2]
+
+    def variables_by_item(self, variables: Variables, template: str) -> list[Variables]:
+        """Return the variables that a template of the task sees, once for each item of a loop that it uses.
+
+        Inner lists are flattened, as `with_items` does.
+        """
+        uses_item = re.search(rf"\b{re.escape(self.loop_variable)}\b", template)
+        loop = variables.resolve(self.loop) if uses_item else None
+        items = [item for entry in loop for item in _as_list(entry)] if isinstance(loop, list) else [UNKNOWN]
+        return [variables.with_value(self.loop_variable, item) for item in items[:MAX_ITEMS]]
 
 
 @dataclass(eq=False)
@@ -290,7 +301,9 @@ class PlayReader:
             if not found:
                 self._note_absent(file, task.place, scope)
         elif task.module in ("include_role", "import_role"):
-            self._read_role(arguments.get("name"), scope, arguments.get("tasks_from", "main"))
+            name = arguments.get("name")
+            for variables in task.variables_by_item(self._known(scope.play), str(name)):
+                self._read_role(variables.resolve(name), scope, arguments.get("tasks_from", "main"))
         elif task.module == "include_vars":
             found = self._included(file, scope, "vars", path.parent, task.loop)
             if not any(map(Variables({}, self._facts).rules_out, scope.conditions)):

@@ -7,7 +7,6 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any
 
 from ....module_utils.values import quoted
 from ...cluster.inventory_names import host_name_problem, is_group_name
@@ -22,7 +21,6 @@ CONTROLLER_MODULES = frozenset({
     "add_host", "assert", "debug", "fail", "include_vars", "meta", "pause", "set_fact", "set_stats",
 })  # fmt: skip
 """Those that log in nowhere. `group_by` is missing, as later plays may reach its hosts by the new groups."""
-MAX_ITEMS = 1000
 _MANAGED_SERVICE = re.compile(
     r"\.((rds|cache|es|redshift|docdb|elb|efs)\.([\w-]+\.)?amazonaws\.com"
     r"|database\.azure\.com|(database|redis\.cache)\.windows\.net|db\.ondigitalocean\.com)$"
@@ -129,20 +127,10 @@ def _delegations(host: Host) -> Iterator[Delegation]:
 
 def _resolve_targets(written: str, task: Task, host: Host) -> Iterator[str]:
     """Yield the host that a template names, for each item of the task's loop that its conditions allow."""
-    uses_item = task.loop is not None and re.search(rf"\b{re.escape(task.loop_variable)}\b", written)
-    items = _items(host.variables.resolve(task.loop)) if uses_item else [UNKNOWN]
-    for item in items[:MAX_ITEMS]:
-        variables = host.variables.with_value(task.loop_variable, item)
+    for variables in task.variables_by_item(host.variables, written):
         if not any(map(variables.rules_out, task.conditions)):
             target = variables.render(written).strip()
             yield UNKNOWN if UNKNOWN in target or "{%" in target else target
-
-
-def _items(loop: Any) -> list[Any]:
-    """Return the items of a loop, with inner lists flattened as `with_items` does."""
-    if not isinstance(loop, list):
-        return [UNKNOWN]
-    return [item for entry in loop for item in (entry if isinstance(entry, list) else [entry])]
 
 
 def _targets(delegations: Sequence[Delegation], by_name: Mapping[str, Host]) -> Iterator[Host]:

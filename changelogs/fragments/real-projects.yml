@@ -1,0 +1,4 @@
+---
+minor_changes:
+  - >-
+    ``testbed new`` follows an ``include_role`` in a loop, and finds a floating address in a keepalived configuration that a variable holds.
