@@ -2,3 +2,6 @@
 minor_changes:
   - >-
     ``testbed new`` follows an ``include_role`` in a loop, and finds a floating address in a keepalived configuration that a variable holds.
+bugfixes:
+  - >-
+    A twin's playbooks can install and start ``systemd-resolved``, which was masked.

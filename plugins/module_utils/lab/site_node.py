@@ -187,6 +187,10 @@ def _server_files(site: SiteNode, authorized_key: str) -> dict[str, str]:
         f"{UNITS}-metrics.service": _lines(
             "[Service]", f"ExecStart=/lib/systemd/systemd-socket-proxyd 127.0.0.1:{EXPORTER_PORT}"
         ),
+        # A real server's resolver learns its name server from the network's configuration.
+        "etc/systemd/resolved.conf.d/foundation-testbed.conf": _lines(
+            "[Resolve]", f"FallbackDNS={site.nameserver}"
+        ),
         "etc/sudoers.d/foundation-testbed": _lines(
             *(f'"{user}" ALL=(ALL:ALL) NOPASSWD: ALL' for user in site.users)
         ),

@@ -19,7 +19,7 @@ from typing import cast
 
 from ..linux import kernel_settings, own_limits, own_proc, runtime_guard, stand_ins, sysctl_stand_in
 from ..linux.kernel_settings import MACHINE_KEYS, STAND_INS
-from .image import MASKED_TIMERS
+from .image import MASKED_TIMERS, RESOLVER_UNIT
 
 LOGIN_GROUPS = "adm audio cdrom dialout dip floppy plugdev sudo video wheel"
 """Those of the login user in the cloud images of Debian and Rocky Linux. No host has them all."""
@@ -57,9 +57,9 @@ def first_boot_commands(users: Sequence[str]) -> list[str]:
         rule = f"auth sufficient pam_succeed_if.so quiet use_uid user in {':'.join(users)}"
         commands.append(f"[ ! -e /etc/pam.d/su ] || sed -i '1i {rule}' /etc/pam.d/su")
     commands += ["mkdir -p /etc/default", "echo LANG=C.UTF-8 > /etc/default/locale"]
-    # A playbook could not enable a masked timer, so they become disabled.
+    # A playbook could not enable a masked unit.
     commands += [f"rm -f /{UNITS}/{timer} /{UNITS}/timers.target.wants/{timer}" for timer in MASKED_TIMERS]
-    commands.append("systemctl daemon-reload")
+    commands += [f"rm -f /{UNITS}/{RESOLVER_UNIT}", "systemctl daemon-reload"]
     for unit, target in USUAL_UNITS.items():  # each `systemctl enable` would reload systemd again
         commands += [
             f"if [ -e /lib/systemd/system/{unit} ]; then",

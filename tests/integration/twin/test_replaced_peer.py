@@ -96,7 +96,7 @@ def test_a_galera_node_rejoins_unless_its_playbook_founds_a_cluster_on_the_first
             deploy={"playbook": "site.yml", "arguments": "-e '{\"always_founds\": true}'"},
         )
     assert undeployed.rehearsal.left_out == ["db1"]
-    assert [check.verdict for check in undeployed.checks] == ["pass"]
+    assert [one.verdict for one in undeployed.judgements if one.rule == "lost_writes"] == ["pass"]
     assert [item.status for item in correct.rehearsal.items] == ["passed"]
     assert "second cluster" in kinds(mistaken)
     assert "site.yml:" in mistaken.rehearsal.items[-1].where[0]

@@ -50,6 +50,10 @@ PLAYBOOK = """
     - {command: gpg --version, become_user: app}
     - cron: {name: boot, special_time: reboot, job: touch /run/cron-has-run}
     - systemd: {name: fstrim.timer, enabled: true, state: started}
+    - apt: {name: systemd-resolved}
+      when: inventory_hostname == "web"
+    - shell: systemctl enable --now systemd-resolved && resolvectl query outside.example.org
+      when: inventory_hostname == "web"
     - hostname: {name: renamed}
     - copy:
         dest: /etc/sysctl.d/60-site.conf

@@ -124,7 +124,7 @@ def _needed_by(host: Host, task: Task, release: Release) -> str:
     if task.module not in SERVICE_MODULES:
         return MODULE_PACKAGES.get(task.short_module, "")
     service = host.words_in(task, "name").removesuffix(".service")
-    if service == RESOLVER:  # it is masked on the testbed's Debian, and part of systemd on an older Ubuntu
+    if service == RESOLVER:  # Debian has it only on request, and it is part of systemd on an older Ubuntu
         is_package = release.distribution == "Ubuntu" and release.version >= RESOLVER_PACKAGE_SINCE
         return RESOLVER if is_package else ""
     return service if service in SERVICE_PACKAGES else ""
