@@ -5,3 +5,5 @@ minor_changes:
 bugfixes:
   - >-
     A twin's playbooks can install and start ``systemd-resolved``, which was masked.
+  - >-
+    In a twin, ``apt`` uses a proxy that the playbooks have set up on one of its hosts. It went around every proxy.

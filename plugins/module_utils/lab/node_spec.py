@@ -11,7 +11,7 @@ from typing import Any, Optional
 
 from ..node_names import is_address, kernel_host_name
 from .cgroup import CPU_WEIGHT, Limits
-from .site_node import APT_WITHOUT_PROXY, SiteNode, site_files
+from .site_node import SiteNode, apt_files, site_files
 
 AS_IN_DOCKER = (
     "etc/systemd/system/systemd-networkd.service.d/eth0.conf",
@@ -86,7 +86,7 @@ def identity_files(spec: NodeSpec, authorized_key: str, hosts: dict[str, str]) -
         lab_address = f"{spec.address}/{spec.prefix_length}"
         files = {**site_files(spec.name, spec.site, lab_address, authorized_key), **root_key}
         if any(Path(image, "etc/apt").is_dir() for image in spec.images):
-            files[APT_WITHOUT_PROXY[0]] = (APT_WITHOUT_PROXY[1], 0o644)
+            files.update(apt_files())
         return files
     host_lines = "".join(_host_line(name, address, spec.name) for name, address in sorted(hosts.items()))
     network = (

@@ -14,9 +14,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from ..linux import apt_proxy
 from ..node_names import kernel_host_name
 from ..paths import EXPORTER_PORT
-from .site_server import first_boot_commands
+from .site_server import first_boot_commands, source_of
 
 OUTSIDE_ADDRESS = "192.88.99.1"
 """What every name outside the site resolves to. The address is withdrawn (RFC 7526), so no site has it."""
@@ -27,11 +28,7 @@ UNITS = "etc/systemd/system/foundation-testbed"
 NETWORK_UNIT = f"{UNITS}-site.service"
 """The only file of a twin's host that has its address in the lab."""
 SSHD = "foundation-testbed-sshd"
-APT_WITHOUT_PROXY = (
-    "etc/apt/apt.conf.d/99twin",
-    'Acquire::http::Proxy "DIRECT";\nAcquire::https::Proxy "DIRECT";\n',
-)
-"""The controller's proxy is out of reach. The site's router stands in for it while a playbook runs."""
+APT_SETTINGS = "etc/apt/apt.conf.d/99twin"
 
 Files = dict[str, tuple[str, int]]
 """The text and mode of each file, by its path below the node's root."""
@@ -93,6 +90,16 @@ def site_files(name: str, site: SiteNode, lab_address: str, authorized_key: str)
         "etc/resolv.conf": f"nameserver {site.nameserver}\n",
     }
     return {path: (text, 0o644) for path, text in texts.items()}
+
+
+def apt_files() -> Files:
+    """Return the files that make apt use only a proxy that the twin has."""
+    program = f"{FOLDER}/apt-proxy"
+    settings = [f'Acquire::{scheme}::Proxy-Auto-Detect "/{program}";' for scheme in ("http", "https")]
+    return {
+        program: (f"#!/usr/bin/python3 -IS\n{source_of(apt_proxy)}", 0o755),
+        APT_SETTINGS: (_lines(*settings), 0o644),
+    }
 
 
 def _host_lines(name: str, site: SiteNode) -> list[str]:

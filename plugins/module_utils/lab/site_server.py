@@ -127,9 +127,14 @@ def _guard(runtime: str) -> str:
 
 def _module_file(module: ModuleType) -> tuple[str, str]:
     """Return the path and the text of a module's copy."""
+    return f"{STAND_INS}/linux/{module.__name__.rpartition('.')[2]}.py", source_of(module)
+
+
+def source_of(module: ModuleType) -> str:
+    """Return the text of a module."""
     package, _dot, name = module.__name__.rpartition(".")
     # The cache behind `inspect.getsource` fails when threads read from Ansible's zip file at once.
-    return f"{STAND_INS}/linux/{name}.py", cast(bytes, pkgutil.get_data(package, f"{name}.py")).decode()
+    return cast(bytes, pkgutil.get_data(package, f"{name}.py")).decode()
 
 
 def machine_network_keys(top: Path = Path("/proc/sys")) -> dict[str, str]:

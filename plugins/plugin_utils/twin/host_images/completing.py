@@ -12,9 +12,10 @@ from ....module_utils.lab.command import LabError
 from ....module_utils.lab.image import MASKED_UNITS, RESOLVER_UNIT, Recipe, customise
 from ....module_utils.lab.image_layer import INSTALL_S, START_POLICY, UNITS, Layer
 from ....module_utils.lab.root_files import path_below, vacate_below, write_below
-from ....module_utils.lab.site_node import APT_WITHOUT_PROXY
+from ....module_utils.lab.site_node import APT_SETTINGS
 from ....module_utils.linux.dpkg import package_name
 
+NO_PROXY = 'Acquire::http::Proxy "DIRECT";\nAcquire::https::Proxy "DIRECT";\n'
 # Images for Docker start no service, keep no lists or manuals, and do not sync what they install.
 CONTAINER_HABITS = (
     ".dockerenv", START_POLICY, "etc/apt/apt.conf.d/docker-*", "etc/dpkg/dpkg.cfg.d/docker*",
@@ -32,7 +33,7 @@ def complete_with_apt(layer: Layer, packages: Sequence[str]) -> None:
             folder, _slash, name = pattern.rpartition("/")
             for path in path_below(root, folder).glob(name):
                 vacate_below(root, f"{folder}/{path.name}")
-        write_below(root, *APT_WITHOUT_PROXY)
+        write_below(root, APT_SETTINGS, NO_PROXY)
         _update(layer)
         layer.install(_available(layer, packages))
         layer.remove_downloads()
