@@ -28,7 +28,7 @@ def configured_proxy(scheme: str) -> str:
 
 
 def accepts_connections(proxy: str) -> bool:
-    """Return whether a text is the URL of a server on this host or in its networks that takes a connection."""
+    """Return whether a text is the URL of a server that listens on this host or in its networks."""
     try:
         url = urlsplit(proxy)
         with socket.socket() as probe:
