@@ -7,3 +7,5 @@ bugfixes:
     A twin's playbooks can install and start ``systemd-resolved``, which was masked.
   - >-
     In a twin, ``apt`` uses a proxy that the playbooks have set up on one of its hosts. It went around every proxy.
+  - >-
+    Unbound on a twin's host accepts the answers of the twin, which have no DNSSEC.

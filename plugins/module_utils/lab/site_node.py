@@ -198,6 +198,8 @@ def _server_files(site: SiteNode, authorized_key: str) -> dict[str, str]:
         "etc/systemd/resolved.conf.d/foundation-testbed.conf": _lines(
             "[Resolve]", f"FallbackDNS={site.nameserver}"
         ),
+        # The twin cannot sign its answers with DNSSEC.
+        "etc/unbound/unbound.conf.d/foundation-testbed.conf": _lines("server:", "  val-permissive-mode: yes"),
         "etc/sudoers.d/foundation-testbed": _lines(
             *(f'"{user}" ALL=(ALL:ALL) NOPASSWD: ALL' for user in site.users)
         ),
