@@ -1,7 +1,7 @@
 ---
 minor_changes:
   - >-
-    ``testbed new`` follows an ``include_role`` in a loop, and finds a floating address in a keepalived configuration that a variable holds.
+    ``testbed new`` follows an ``include_role`` in a loop, and finds a floating address in variables with keepalived's or Pacemaker's settings.
 bugfixes:
   - >-
     A twin's playbooks can install and start ``systemd-resolved``, which was masked.

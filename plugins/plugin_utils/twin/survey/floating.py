@@ -55,7 +55,7 @@ class Placement:
 
 def instances_of(host: Host) -> Iterator[Instance]:
     """Yield the instances in a host's templates, files and tasks, and in its inventory variables."""
-    in_variables = [text for value in host.from_inventory.values() for _path, text in leaves(value)]
+    in_variables = [" ".join(dict(leaves(value)).values()) for value in host.from_inventory.values()]
     for text in (*host.texts.values(), *in_variables):
         before, *instances = text.split("vrrp_instance")
         if blocks := _ADDRESS_BLOCK.findall(before):
