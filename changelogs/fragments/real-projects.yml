@@ -9,3 +9,5 @@ bugfixes:
     In a twin, ``apt`` uses a proxy that the playbooks have set up on one of its hosts. It went around every proxy.
   - >-
     Unbound on a twin's host accepts the answers of the twin, which have no DNSSEC.
+  - >-
+    A task that loads an AppArmor profile succeeds without effect in a twin. It failed.

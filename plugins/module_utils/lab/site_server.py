@@ -28,6 +28,8 @@ USUAL_UNITS = {"cron.service": "multi-user.target", "logrotate.timer": "timers.t
 NSPAWN_OPTIONS = ("--bind-ro=/sys/module",)
 """Roles look there for what the kernel has, such as IPVS."""
 PROGRAM = f"/{STAND_INS}/stand-ins"
+SKIP_PROFILES = f"/{STAND_INS}/skip-profiles"
+"""The program that makes AppArmor's parser, once that is installed, check a profile without loading it."""
 UNITS = "etc/systemd/system"
 GUARDS = f"{STAND_INS}/runtimes"
 RUNTIMES = ("runc", "crun")
@@ -74,6 +76,7 @@ def first_boot_commands(users: Sequence[str]) -> list[str]:
 def stand_in_files(network_keys: dict[str, str]) -> dict[str, tuple[str, int]]:
     """Return the text and mode of a container's stand-ins, by path below its root."""
     texts = {MACHINE_KEYS: json.dumps(network_keys, sort_keys=True), **_units()}
+    texts["etc/dpkg/dpkg.cfg.d/foundation-testbed"] = f"post-invoke={SKIP_PROFILES}\n"
     texts.update(map(_module_file, (kernel_settings, own_limits, own_proc, stand_ins, sysctl_stand_in)))
     programs = {
         PROGRAM[1:]: _launcher("stand_ins"),
@@ -88,6 +91,11 @@ def stand_in_files(network_keys: dict[str, str]) -> dict[str, tuple[str, int]]:
             f"  mv $path {sysctl_stand_in.REAL_SYSCTL}\n"
             "fi\n"
             f"ln -s /{STAND_INS}/sysctl $path\n"
+        ),
+        SKIP_PROFILES[1:]: (
+            "#!/bin/sh\n"
+            "file=/etc/apparmor/parser.conf\n"
+            "[ ! -e $file ] || grep -qx skip-kernel-load $file || echo skip-kernel-load >> $file || true\n"
         ),
     }
     return {
@@ -176,6 +184,7 @@ def _units() -> dict[str, str]:
             "StartLimitIntervalSec=0\n"
             "[Service]\n"
             f"ExecStartPre=/{STAND_INS}/divert-sysctl\n"
+            f"ExecStartPre={SKIP_PROFILES}\n"
             f"ExecStartPre=/bin/sh -c 'mountpoint -q /proc/meminfo || {PROGRAM} mount'\n"
             f"ExecStart={PROGRAM} refresh\n"
             "OOMScoreAdjust=-900\n"

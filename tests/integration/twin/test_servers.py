@@ -50,10 +50,12 @@ PLAYBOOK = """
     - {command: gpg --version, become_user: app}
     - cron: {name: boot, special_time: reboot, job: touch /run/cron-has-run}
     - systemd: {name: fstrim.timer, enabled: true, state: started}
-    - apt: {name: systemd-resolved}
-      when: inventory_hostname == "web"
-    - shell: systemctl enable --now systemd-resolved && resolvectl query outside.example.org
-      when: inventory_hostname == "web"
+    - when: inventory_hostname == "web"
+      block:
+        - apt: {name: [apparmor, systemd-resolved]}
+        - command: apparmor_parser --replace /etc/apparmor.d/lsb_release
+        - systemd: {name: systemd-resolved, enabled: true, state: started}
+        - command: resolvectl query outside.example.org
     - hostname: {name: renamed}
     - copy:
         dest: /etc/sysctl.d/60-site.conf
