@@ -35,7 +35,7 @@ class AcceptedFailure(HandWritten):
     """
     fault: Annotated[str, AfterValidator(_fault_name)]
     """The fault type or [variant](search-reference.md#what-is-drawn) that may cause it, such as `power` or
-    `crash-all`.
+    `crash-all`, or a [rehearsal](rehearsals.md), such as `scheduled-jobs`.
     """
     reason: Text
     """Why you accept it. Every search shows this."""

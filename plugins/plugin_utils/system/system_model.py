@@ -104,8 +104,8 @@ class System(LoadAndPromises):
     send_to: Literal["all", "leader"] = "all"
     """Where the load goes if a scenario names no `clients`. `leader` needs `states: [leader]`."""
     units: list[str]
-    """The systemd services of every node, or of each [tier](system.md#tiers). Process faults hit them by
-    default, and their journals are collected.
+    """The systemd services and [containers](containers.md#names) of every node, or of each
+    [tier](system.md#tiers). Process faults hit them by default, and their logs are collected.
     Required without `container` or `compose`
     """
     managed: list[Annotated[str, AfterValidator(full_unit_name)]] = Field(default=[])

@@ -61,7 +61,7 @@ def grid(only: Sequence[str], since: str | None, **given: Any) -> None:
     """Measure what each single failure costs.
 
     It tries each fault on each part of a twin, of attached hosts or of a Compose application, and repeats the
-    cells that break. SYSTEM is needed only if the cluster has several. The grid erases their data, except on
+    cells that fail. SYSTEM is needed only if the cluster has several. The grid erases their data, except on
     attached hosts.
     """
     if since and Path(since).exists():  # the playbook may run in another folder
