@@ -11,3 +11,5 @@ bugfixes:
     Unbound on a twin's host accepts the answers of the twin, which have no DNSSEC.
   - >-
     A task that loads an AppArmor profile succeeds without effect in a twin. It failed.
+  - >-
+    ``twin.stand_ins.secrets`` works with ansible-core 2.16.20.

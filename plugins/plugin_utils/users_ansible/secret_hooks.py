@@ -115,12 +115,11 @@ def _run_method(name: str, values: SecretValues) -> Callable[..., list[Any]]:
 
 
 def _templating_class(name: str) -> Any:
-    """Return a class of Ansible's templating, which version 2.19 has moved."""
+    """Return a class of Ansible's templating, which version 2.19 has moved. 2.16.20 has both modules."""
     try:
-        module = importlib.import_module("ansible._internal._templating._jinja_bits")
-    except ModuleNotFoundError:
-        module = importlib.import_module("ansible.template")
-    return getattr(module, name)
+        return getattr(importlib.import_module("ansible._internal._templating._jinja_bits"), name)
+    except (AttributeError, ModuleNotFoundError):
+        return getattr(importlib.import_module("ansible.template"), name)
 
 
 def _open_mappings(values: SecretValues) -> None:
