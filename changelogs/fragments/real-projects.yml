@@ -13,3 +13,5 @@ bugfixes:
     A task that loads an AppArmor profile succeeds without effect in a twin. It failed.
   - >-
     ``twin.stand_ins.secrets`` works with ansible-core 2.16.20.
+  - >-
+    For a unit that does not start, ``where`` first names the task that wrote its unit file.

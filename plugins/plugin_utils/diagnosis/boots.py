@@ -34,7 +34,7 @@ def diagnose_boot(down: DownUnit, words: str) -> Diagnosis:
         cause=f"{down.name} after a boot",
         why=[f"After all hosts have booted at once, {down.scene.shortened(words)}."],
         log=down.first_error,
-        where=places.of_configuration(down.scene, down.node, down.unit),
+        where=places.of_failure(down.scene, down.node, down.unit),
     )
 
 

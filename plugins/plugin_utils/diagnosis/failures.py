@@ -99,7 +99,7 @@ def _of_server(scene: Scene, kind: str, judgement: Judgement) -> Diagnosis | Non
         title=f"{down.name} {'crashes' if kind == SERVER_CRASHED else 'does not come back'}",
         why=why,
         log=down.first_error,
-        where=places.of_configuration(scene, down.node, down.unit),
+        where=places.of_failure(scene, down.node, down.unit),
     )
 
 

@@ -79,6 +79,12 @@ def of_configuration(scene: Scene, node: str, unit: str) -> list[str]:
     return _lines(own) or of_settings(scene, node, unit)
 
 
+def of_failure(scene: Scene, node: str, unit: str) -> list[str]:
+    """Return the task that wrote the file of a unit that fails, and then those of its configuration."""
+    writers = writers_of(scene, node, [scene.unit_facts(node, unit).file])
+    return first_few([*_lines(writers), *of_configuration(scene, node, unit)])
+
+
 def _is_rather_of(other: str, origin: Origin, unit: str) -> bool:
     """Return whether a file's path has another unit's whole name, which is more than it has of the `unit`."""
     in_path = set(_words(origin.name))

@@ -27,7 +27,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.exits import Exit, NodeExits
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.host_facts import HostFacts
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.host_facts import (
+    HostFacts,
+    UnitFacts,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import (
     LOAD_FAILS,
     Judgement,
@@ -581,6 +584,16 @@ def test_where_leaves_out_a_file_that_is_named_after_another_unit_of_the_host():
     failed.plan.logs.units_by_node["lb1"] += ["docker.service", "docker-registry.service"]
     assert places.of_configuration(failed, "lb1", "docker.service") == [f"a:1 wrote {files[1]}"]
     assert places.of_configuration(failed, "lb1", "docker-registry.service")[0].endswith(files[0])
+
+
+def test_where_names_the_own_file_of_a_failing_unit_before_its_configuration():
+    files = ["/etc/lists/web.py", "/etc/systemd/system/lists-core.service"]
+    origins = [Origin(host="lb1", verb="wrote", name=name, place="a:1") for name in files]
+    failed = scene(CRASH, "outage", origins=origins)
+    failed.facts["lb1"].units["lists-core.service"] = UnitFacts(FragmentPath=files[1])
+    assert places.of_failure(failed, "lb1", "lists-core.service") == [
+        f"a:1 wrote {name}" for name in files[::-1]
+    ]
 
 
 def test_a_violated_check_has_no_diagnosis():
