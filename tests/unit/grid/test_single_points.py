@@ -7,7 +7,11 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.serving_again import time_to_serve
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage import Outage, ServingAgain
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage import (
+    FaultCost,
+    Outage,
+    ServingAgain,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.site_map import (
     End,
     Flow,
@@ -101,6 +105,17 @@ def test_only_a_tier_with_one_host_in_the_whole_inventory_is_proposed():
     listing = {"all": {"children": list(groups)}} | {name: {"hosts": hosts} for name, hosts in groups.items()}
     places = {"db": ["db1"], "web": ["web1"], "web1": ["web1"], "db1": ["db1"], "mail": ["mail1", "mail2"]}
     assert propose_single_points(places, SiteInventory(listing, {})) == ["db", "db1"]
+
+
+def test_a_crash_of_a_single_point_is_repeated_for_longer_however_long_its_outage_was():
+    def starting(said, job):
+        is_too_short = "crashed" in said and job.about.plan.faults[0].for_ms < 10_000
+        cost = FaultCost(during=Outage(from_s=1.5, to_s=7.5, proved_s=6, during=["crashed-1"]))
+        return {"void": "undecided", "cost": cost} if is_too_short else {}
+
+    space = space_of(site(single_points={"cache": "60s"}), only=["cache", "crashed"])
+    grid = Simulation(space, changed=starting)
+    assert [job.about.plan.faults[0].for_ms for job in grid.runs("crashed")] == [5000, 20_000]
 
 
 def test_a_crash_whose_unit_is_still_starting_is_repeated_for_much_longer():

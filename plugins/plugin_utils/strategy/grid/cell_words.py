@@ -155,6 +155,8 @@ def hit_hosts(episode: Episode, space: Space) -> list[str]:
 
 def was_too_long(episode: Episode, space: Space) -> bool:
     """Return whether an episode had a longer outage than is promised, whatever its verdict."""
+    if any(is_exempt(fault, space) for fault in episode.plan.faults):
+        return False
     cost = episode.outcome.site.cost
     return bool(space.promise and cost and 1000 * cost.longest_s > space.promise.allowed_ms)
 
