@@ -194,6 +194,7 @@ def test_a_clean_exit_needs_restart_always_and_an_excluded_status_needs_its_excl
     clean = after_crash(exits=[{"result": "success"}], nginx={"Restart": "on-failure"})
     exited = {"code": "exited", "status": 68, "result": "exit-code"}
     excluded = after_crash(exits=[exited], nginx={"RestartPreventExitStatus": "1 68"})
+    assert "has taken the crash" in clean.why[0]
     assert "after a clean exit (Restart=on-failure)" in clean.why[-1]
     assert "status 68 (RestartPreventExitStatus=68)" in excluded.why[-1]
     assert (clean.remedy.settings[0], excluded.remedy.settings[0]) == (

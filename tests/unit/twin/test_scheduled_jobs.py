@@ -22,6 +22,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.rehearsals
     Job,
     JobRun,
     batches,
+    places_of,
     wanted_jobs,
 )
 from hypothesis import given
@@ -181,3 +182,11 @@ def test_a_job_gets_the_outside_calls_of_its_own_host_and_time_unless_they_happe
     ):
         calls.note(sender, wanted, at_s)
     assert calls.during("a", 4, 6, [(4, 6)]) == ["far.test", "10.0.0.77"]
+
+
+def test_an_error_leads_to_the_task_that_created_the_folder_of_its_file():
+    job = Job(host="web1", name="logrotate.timer", handle={})
+    folders = ["/var/log", "/var/log/proxy/", "/var/log/prox"]
+    origins = [Origin(host="web1", verb="created", name=name, place="a:1") for name in folders]
+    error = 'error: skipping "/var/log/proxy/access.log" because parent directory has insecure permissions'
+    assert places_of(job, origins, error) == ["a:1 created /var/log/proxy/"]

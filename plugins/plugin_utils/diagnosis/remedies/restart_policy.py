@@ -78,6 +78,9 @@ def _of_init_script(down: DownUnit) -> Diagnosis:
 def _exit_sentence(down: DownUnit, ended: Exit) -> str:
     scene = down.scene
     active = [fault for fault in scene.plan.faults if fault.start_s <= ended.at_s <= fault.end_s]
+    crashed = [fault.params.get("unit") for fault in active if fault.kind.crashes(fault.params)]
+    if ended.result == "success" and down.unit in crashed:
+        return f"systemd has taken the crash of {down.name_and_host} for a clean exit."
     when = scene.during(active[0]) if active else f"at {ended.at_s:.1f} s"
     if down.booted_s is not None:
         when = f"after the boot, {when}" if len(active) > 1 else "after the boot"

@@ -111,6 +111,7 @@ def places_of(job: Job, origins: Sequence[Origin], output: str = "") -> list[str
     own = [origin for origin in origins if origin.host == job.host]
     written = [origin for origin in own if origin.verb == "wrote"]
     named = [origin for origin in written if _is_named_in(origin.name, output, job)]
+    folders = [origin for origin in own if origin.verb == "created" and _has_file_in(origin.name, output)]
     defining = [origin for origin in own if _defines(origin, job)]
     if not job.blocker:  # how it was switched on says little about what it does
         defining = [origin for origin in defining if origin.verb not in ("started", "enabled")] or defining[
@@ -121,8 +122,13 @@ def places_of(job: Job, origins: Sequence[Origin], output: str = "") -> list[str
     packages = [
         one for one in own if one.verb == "installed" and re.split(r"[^A-Za-z0-9]", one.name)[0] in words
     ]
-    lines = first_few(map(origin_line, [*named, *defining, *further] or packages[:1]))
+    lines = first_few(map(origin_line, [*named, *defining, *further, *folders] or packages[:1]))
     return lines or [f"{file} on {job.host}" for file in job.files[:1]]
+
+
+def _has_file_in(folder: str, output: str) -> bool:
+    """Return whether an output names a folder, or a file right in it."""
+    return bool(re.search(rf"(?<![\w./-]){re.escape(folder.rstrip('/'))}(/[\w.-]*)?(?![\w./-])", output))
 
 
 def _is_named_in(path: str, output: str, job: Job) -> bool:
