@@ -15,3 +15,5 @@ bugfixes:
     ``twin.stand_ins.secrets`` works with ansible-core 2.16.20.
   - >-
     For a unit that does not start, ``where`` first names the task that wrote its unit file.
+  - >-
+    Playbooks that fail at the same task in two cells are one finding.

@@ -10,6 +10,7 @@ from ...module_utils.words import counted
 from ..judge.evictions import eviction_hint
 from ..judge.holdings import overlaps
 from ..judge.outages import longest
+from ..judge.playbooks import fatal_tasks
 from ..records.judgement import (
     LATE_RETURN,
     LOAD_FAILS,
@@ -60,9 +61,13 @@ def _of_failure(scene: Scene, kind: str, judgement: Judgement) -> Diagnosis | No
         return _of_two_holders(scene, judgement)
     if kind == LOST_WRITES:
         return _of_lost_writes(scene)
-    if kind in (NOT_WHOLE, PLAYBOOK_FAILED):
-        log = scene.first_error(scene.units_on(*judgement.nodes)) if kind == NOT_WHOLE else ""
+    if kind == NOT_WHOLE:
+        log = scene.first_error(scene.units_on(*judgement.nodes))
         return Diagnosis(title=Kind(kind).title, why=[scene.shortened(judgement.summary)], log=log)
+    if kind == PLAYBOOK_FAILED:
+        run = scene.records.playbooks.get(judgement.subject)
+        cause = next((f"{task.place} fails" for task in reversed(fatal_tasks(run) if run else [])), "")
+        return Diagnosis(title=Kind(kind).title, cause=cause, why=[scene.shortened(judgement.summary)])
     return None
 
 

@@ -40,6 +40,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_mes
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.origins import Origin
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage import Holding, Outage
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.playbook_runs import (
+    PlaybookRun,
+    RunTask,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_back import Loss
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.rehearsal import Rehearsal
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import JudgedFault, Results
@@ -595,6 +599,16 @@ def test_where_names_the_own_file_of_a_failing_unit_before_its_configuration():
     assert places.of_failure(failed, "lb1", "lists-core.service") == [
         f"a:1 wrote {name}" for name in files[::-1]
     ]
+
+
+def test_playbooks_that_fail_in_one_task_have_one_cause_however_long_they_ran():
+    def cause_of(place, to_s):
+        failed = scene(CRASH, "playbook failed", subject="one")
+        task = RunTask(host="web1", name="Add", place=place, status="failed", from_s=1, to_s=to_s)
+        failed.records.playbooks["one"] = PlaybookRun(fault="one", status="failed", from_s=0, tasks=[task])
+        return diagnose(failed, ["playbook failed"])["playbook failed"].cause
+
+    assert cause_of("site.yml:3", 2) == cause_of("site.yml:3", 9) != cause_of("site.yml:4", 2)
 
 
 def test_a_violated_check_has_no_diagnosis():

@@ -78,8 +78,8 @@ def _of_init_script(down: DownUnit) -> Diagnosis:
 def _exit_sentence(down: DownUnit, ended: Exit) -> str:
     scene = down.scene
     active = [fault for fault in scene.plan.faults if fault.start_s <= ended.at_s <= fault.end_s]
-    crashed = [fault.params.get("unit") for fault in active if fault.kind.crashes(fault.params)]
-    if ended.result == "success" and down.unit in crashed:
+    crashes = [fault for fault in active if fault.kind.crashes(fault.params)]
+    if ended.result == "success" and any(down.unit in scene.hit_units(fault, down.node) for fault in crashes):
         return f"systemd has taken the crash of {down.name_and_host} for a clean exit."
     when = scene.during(active[0]) if active else f"at {ended.at_s:.1f} s"
     if down.booted_s is not None:
