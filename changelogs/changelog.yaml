@@ -2224,3 +2224,61 @@ releases:
       - stand-ins.yml
       - summary.yml
     release_date: '2027-01-04'
+  0.32.0:
+    changes:
+      bugfixes:
+        - A ``call`` fault sees the calls of containers. A fault that cannot reach
+          a container, such as ``name_service``, is refused.
+        - A fault on a service that calls ``docker run`` also hits the container,
+          and an OOM kill of a Quadlet no longer hits only ``conmon``.
+        - A finding's ``where`` leaves out a task that only writes a file named after
+          another unit.
+        - A grid waits up to 2 min for units that restart slowly after a crash. Their
+          cell was inconclusive.
+        - A partition also cuts the packets that a host passes on, as to its containers
+          or as a balancer. Behind a router, it missed them.
+        - A task that loads an AppArmor profile succeeds without effect in a twin.
+          It failed.
+        - A twin's playbooks can enable ``fstrim.timer`` and the timers of apt, which
+          were masked.
+        - A twin's playbooks can install and start ``systemd-resolved``, which was
+          masked.
+        - A unit that had failed in a twin's deployment no longer holds up its resets.
+        - For a unit that does not start, ``where`` first names the task that wrote
+          its unit file.
+        - In a twin, ``apt`` uses a proxy that the playbooks have set up on one of
+          its hosts. It went around every proxy.
+        - Playbooks that fail at the same task in two cells are one finding.
+        - Unbound on a twin's host accepts the answers of the twin, which have no
+          DNSSEC.
+        - '``twin.stand_ins.secrets`` works with ansible-core 2.16.20.'
+      major_changes:
+        - Each container on a twin's or an attached host is a unit, such as ``shop-api.docker``,
+          with its own row, log, causes and fixes.
+        - 'With ``rehearse: true``, a twin''s grid runs each timer and cron job, renews
+          each certificate, and gives hosts an empty disk.'
+        - With ``twin.runs_containers``, a twin's hosts run Docker and Podman. ``testbed
+          new`` proposes the key.
+        - '``single_points`` names the tiers with one host. They must serve again
+          by themselves within a time, which their cells show.'
+      minor_changes:
+        - A finding explains a crash that systemd does not notice, as a script in
+          ``/etc/init.d`` has started the program.
+        - A load can wait for a server's greeting, as in ``tcp://ADDRESS:25``. ``testbed
+          up`` proposes one for a site without a page or a store.
+        - If a download of a twin fails, ``testbed up`` names the authorities that
+          only this machine trusts.
+        - '``make test-changed`` runs the slow lab tests that use a changed file,
+          and ``make covering`` measures which those are.'
+        - '``testbed new`` follows an ``include_role`` in a loop, and finds a floating
+          address in variables with keepalived''s or Pacemaker''s settings.'
+        - '``testbed up`` says if a host with a failed unit has run out of memory.'
+        - '``testbed up`` waits up to 20 s for a first page, and prefers a page on
+          port 80 or 443 to a store that reaches no more tiers.'
+      release_summary: A twin runs containers on its hosts, and rehearses its jobs, its
+        certificates and the loss of a host.
+    fragments:
+      - containers.yml
+      - real-projects.yml
+      - rehearsals.yml
+    release_date: '2027-01-04'
