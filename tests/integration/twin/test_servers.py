@@ -55,7 +55,7 @@ PLAYBOOK = """
         - apt: {name: [apparmor, systemd-resolved]}
         - command: apparmor_parser --replace /etc/apparmor.d/lsb_release
         - systemd: {name: systemd-resolved, enabled: true, state: started}
-        - command: resolvectl query outside.example.org
+        - shell: grep -q 127.0.0.53 /etc/resolv.conf && getent hosts outside.example.org
     - hostname: {name: renamed}
     - copy:
         dest: /etc/sysctl.d/60-site.conf
