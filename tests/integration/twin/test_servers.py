@@ -162,7 +162,7 @@ def test_a_partition_is_proved_behind_firewalls_and_the_settings_without_effect_
     call(site.folder, "run", "-i", NAME, "cut.yml")
     (run,) = site.folder.glob("runs/*-cut")
     assert {host: set(own) for host, own in record(run)["without_effect"].items()} == {
-        "web": set(names),
+        "web": {*names, "AppArmor"},
         "db": set(names),
     }
     assert_judged(last_results(site.folder), "kernel_settings", "pass")
