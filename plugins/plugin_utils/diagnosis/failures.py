@@ -66,7 +66,8 @@ def _of_failure(scene: Scene, kind: str, judgement: Judgement) -> Diagnosis | No
         return Diagnosis(title=Kind(kind).title, why=[scene.shortened(judgement.summary)], log=log)
     if kind == PLAYBOOK_FAILED:
         run = scene.records.playbooks.get(judgement.subject)
-        cause = next((f"{task.place} fails" for task in reversed(fatal_tasks(run) if run else [])), "")
+        tasks = fatal_tasks(run) if run else []
+        cause = f"{tasks[-1].place} fails" if tasks else ""
         return Diagnosis(title=Kind(kind).title, cause=cause, why=[scene.shortened(judgement.summary)])
     return None
 
