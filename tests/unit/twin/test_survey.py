@@ -188,7 +188,7 @@ def test_every_interface_whose_facts_are_read_exists():
         ({}, {"api_vip": "10.1.0.100", "vip_netmask": "255.255.255.0"}),
         ({}, {"instances": [{"name": "a", "virtual_ipaddresses": ["10.1.0.100/24 dev eth0"]}]}),
         ({}, {"settings": [{"raw": "vrrp_instance a {\n virtual_ipaddress {\n 10.1.0.100/24\n }\n}"}]}),
-        ({}, {"resources": [{"type": "ocf:heartbeat:IPaddr2", "options": "ip=10.1.0.100 cidr_netmask=24"}]}),
+        ({}, {"resources": [{"options": "ip=10.1.0.100 cidr_netmask=24", "type": "ocf:heartbeat:IPaddr2"}]}),
         (role(defaults="r_vip: 10.7.0.1"), {"r_vip": "10.1.0.100"}),
         (role(template="virtual_ipaddress {\n 10.1.0.100/24 brd 10.1.0.255\n}"), {}),
         (role(template="virtual_ipaddress { {{ front }} }"), {"front": "10.1.0.100"}),

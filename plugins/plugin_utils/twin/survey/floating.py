@@ -55,8 +55,7 @@ class Placement:
 
 def instances_of(host: Host) -> Iterator[Instance]:
     """Yield the instances in a host's templates, files and tasks, and in its inventory variables."""
-    in_variables = [" ".join(dict(leaves(value)).values()) for value in host.from_inventory.values()]
-    for text in (*host.texts.values(), *in_variables):
+    for text in (*host.texts.values(), *_texts_in_variables(host)):
         before, *instances = text.split("vrrp_instance")
         if blocks := _ADDRESS_BLOCK.findall(before):
             yield Instance(blocks, ())
@@ -68,6 +67,16 @@ def instances_of(host: Host) -> Iterator[Instance]:
             )
         for options in _RESOURCE.findall(text):
             yield Instance(_RESOURCE_ADDRESS.findall(options), _RESOURCE_INTERFACE.findall(options))
+
+
+def _texts_in_variables(host: Host) -> Iterator[str]:
+    """Yield each list and mapping of the inventory as one text, with a resource's type before its options."""
+    by_parent: dict[str, list[str]] = {}
+    for name, value in host.from_inventory.items():
+        for path, text in leaves(value, name):
+            by_parent.setdefault(path.rpartition(".")[0] or name, []).append(text)
+    for texts in by_parent.values():
+        yield " ".join(sorted(texts, key=lambda text: not _RESOURCE.search(text)))
 
 
 def floating_of(host: Host, instances: Sequence[Instance]) -> Iterator[Placement]:
