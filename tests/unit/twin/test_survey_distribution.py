@@ -140,6 +140,16 @@ def test_a_role_for_docker_that_is_not_installed_shows_that_the_site_runs_contai
     assert proposed(tasks="[include_role: {name: a.docker}]").container_places == ["role a.docker"]
 
 
+@pytest.mark.parametrize(
+    ("handler", "runs_containers"),
+    [("service: {name: docker, state: restarted}", False), ("command: docker compose up -d", True)],
+)
+def test_a_handler_that_only_restarts_docker_does_not_show_that_the_site_has_it(handler, runs_containers):
+    texts = {"roles/shared/handlers/main.yml": f"- {handler}"}
+    proposal = proposed(tasks="[include_role: {name: shared}]", texts=texts)
+    assert bool(proposal.container_places) == runs_containers
+
+
 def test_an_own_role_off_ansibles_path_is_read_and_not_sent_to_galaxy():
     texts = {"playbooks/a.yml": "- {hosts: all, roles: [r]}", "roles/r/tasks/main.yml": "- ping: {}"}
     proposal = proposed(texts=texts, playbook="playbooks/a.yml")

@@ -254,7 +254,7 @@ def _runs_container(host: Host, task: Task) -> bool:
         return False
     if task.short_module in COMMAND_MODULES:
         return bool(_CONTAINER_COMMAND.search(host.words_in(task)))
-    if task.short_module in SERVICE_MODULES:
+    if task.short_module in SERVICE_MODULES and not task.is_handler:  # a role may share all of its handlers
         service = host.words_in(task, "name").partition(".")[0]
         return service in CONTAINER_SERVICES and task.arguments.get("state") != "stopped"
     return task.short_module in CONTAINER_MODULES

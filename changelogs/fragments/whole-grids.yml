@@ -1,0 +1,2 @@
+bugfixes:
+  - "``testbed new`` no longer proposes ``runs_containers`` only because a handler could restart Docker."
