@@ -56,6 +56,11 @@ PLAYBOOK = """
         - command: apparmor_parser --replace /etc/apparmor.d/lsb_release
         - systemd: {name: systemd-resolved, enabled: true, state: started}
         - shell: grep -q 127.0.0.53 /etc/resolv.conf && getent hosts outside.example.org
+    - when: inventory_hostname == "db"
+      block:
+        - apt: {name: [unbound, dns-root-data, bind9-host], install_recommends: false}
+        - service: {name: unbound, state: started}
+        - command: host -t A outside.example.org 127.0.0.1
     - hostname: {name: renamed}
     - copy:
         dest: /etc/sysctl.d/60-site.conf
@@ -89,6 +94,7 @@ PLAYBOOK = """
     - {copy: {dest: "{{ item }}/.ssh/authorized_keys", content: ""}, loop: [/root, /home/deploy]}
     - reboot:
     - wait_for: {path: /run/cron-has-run, timeout: 60}
+    - {command: resolvectl query outside.example.org, when: inventory_hostname == "web"}
     - {command: systemctl is-active apt-daily.timer, register: timer, failed_when: timer.stdout != "inactive"}
     - shell: echo 4097 > {{ tuned_file }}
 """

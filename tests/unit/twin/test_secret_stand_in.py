@@ -14,8 +14,10 @@ import json
 import os
 import random
 import subprocess
+import sys
 from dataclasses import dataclass, field
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 import yaml
@@ -35,6 +37,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.inventory 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.playbooks import Deployment
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.seal import Seal
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.secrets import known_secrets
+from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible import secret_hooks
 from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.installation import (
     find_ansible,
 )
@@ -276,6 +279,12 @@ def values_with(given=None):
 
 def ask(lookup, *terms, given=None, **options):
     return answer(lookup, Question(terms, options, lambda _name: None), values_with(given)[0])
+
+
+def test_an_ansible_that_has_the_new_module_without_the_class_gives_the_old_class(monkeypatch):
+    monkeypatch.setitem(sys.modules, "ansible._internal._templating._jinja_bits", SimpleNamespace())
+    monkeypatch.setitem(sys.modules, "ansible.template", SimpleNamespace(AnsibleEnvironment=dict))
+    assert secret_hooks._templating_class("AnsibleEnvironment") is dict
 
 
 def test_a_value_is_the_same_in_every_release():
