@@ -1,2 +1,8 @@
+---
+minor_changes:
+  - The fault ``process`` has the action ``stop``, which is ``systemctl stop`` and keeps the service down until the end.
 bugfixes:
+  - >-
+    The grid's cell ``stopped`` uses that action, and so does ``systemctl stop`` in an experiment of the Chaos Toolkit. Both sent SIGTERM to
+    all processes of the unit, which broke the orderly shutdown of a service such as Pacemaker.
   - "``testbed new`` no longer proposes ``runs_containers`` only because a handler could restart Docker."

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: process
-short_description: Kill, terminate, pause, restart or repeatedly crash processes of a node
+short_description: Kill, terminate, stop, pause, restart or repeatedly crash processes of a node
 description:
   - Acts on the processes of services, or on those whose command line matches a pattern. By default
     it acts on the services of the node's systems.
@@ -18,6 +18,7 @@ description:
     service. PID 1, ssh, dbus, and the services of systemd and the testbed are never touched.
   - C(kill) sends SIGKILL and C(terminate) SIGTERM, once, at the start. The service's own supervision
     may restart it, unless O(hold=true).
+  - C(stop) is C(systemctl stop), and keeps the service down until the end.
   - C(pause) stops all processes with SIGSTOP until the end, including new ones.
   - C(restart) is C(systemctl restart). C(crash_loop) sends SIGKILL at every O(interval) until the
     end.
@@ -31,6 +32,7 @@ options:
     choices:
       - kill
       - terminate
+      - stop
       - pause
       - restart
       - crash_loop
@@ -42,13 +44,13 @@ options:
     elements: str
   pattern:
     description:
-      - 'Instead of C(unit): hits the processes whose command lines match. Not with C(restart) or
-        C(hold).'
+      - 'Instead of C(unit): hits the processes whose command lines match. Not with C(stop), C(restart)
+        or C(hold).'
     type: str
   program:
     description:
       - Hits only those processes of the units that have this name, such as a server under its manager.
-        Not with C(pattern), C(restart) or C(hold).
+        Not with C(pattern), C(stop), C(restart) or C(hold).
     type: str
   hold:
     description:
@@ -78,15 +80,15 @@ EXAMPLES = r"""
     for: 30s
     action: terminate
 
+- name: 'Process: stop'
+  foundation.testbed.process:
+    for: 30s
+    action: stop
+
 - name: 'Process: pause'
   foundation.testbed.process:
     for: 30s
     action: pause
-
-- name: 'Process: restart'
-  foundation.testbed.process:
-    for: 30s
-    action: restart
 
 # ansible n1 -i INVENTORY -m foundation.testbed.process -a 'for=30s action=kill unit=etcd.service'
 # ansible n1 -i INVENTORY -m foundation.testbed.process -a 'state=absent'

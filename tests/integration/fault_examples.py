@@ -60,6 +60,7 @@ EXAMPLES: dict[str, dict[str, Any]] = dict(
             kill={"action": "kill", "unit": ETCD},
             held_down={"action": "kill", "unit": ETCD, "hold": "true"},
             terminate={"action": "terminate", "unit": ETCD},
+            stop={"action": "stop", "unit": ETCD},
             pause={"action": "pause", "unit": ETCD},
             restart={"action": "restart", "unit": ETCD},
             crash_loop={"action": "crash_loop", "unit": ETCD, "interval": "1s"},

@@ -74,6 +74,13 @@ class Effect:
         down = all(not state.wanted or (state.job and dead) for state in self.now.values())
         return _with_stopping(down and not lacks_ban, at_work.issubset(stopping), stopping)
 
+    def of_stop(self, stopping: list[str], lacks_ban: bool) -> Proof:
+        """Check that the units are `stopping`, or down with fewer processes: `KillMode=` may spare some."""
+        is_under_way = all(not state.wanted or state.job for state in self.now.values())
+        has_acted = bool(stopping) or self.alive < len(self.hits.latest())
+        are_down = not any(state.wanted for state in self.now.values())
+        return _with_stopping(is_under_way and not lacks_ban, are_down and has_acted, stopping)
+
     def of_managed_hold(self, stopping: list[str]) -> Proof:
         """Check only that the processes have ended: their manager may start the units again at any time."""
         has_ended = not self.hits.alive() or bool(stopping)

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Process: kill, terminate, pause or restart the processes of a unit, or those that match a pattern.
+"""Process: kill, terminate, stop, pause or restart the processes of a unit, or those that match a pattern.
 
 Every active fault has a marker in /run, which holds its undo record. While the marker exists, a thread of the
 agent repeats what must go on until the end: stopping new processes, or killing again. A unit that must stay
@@ -37,12 +37,15 @@ from ._process_words import interval, pattern, program_name, unit
 HAPPENED = {
     "kill": "killed",
     "terminate": "terminated",
+    "stop": "stopped",
     "pause": "paused",
     "restart": "restarted",
     "crash_loop": "killed again and again",
 }
 # Parameters that only some actions have.
 ONLY_FOR = {"hold": ("kill", "terminate"), "interval": ("crash_loop",)}
+# The actions that leave it to systemd how the processes end.
+BY_SYSTEMD = ("stop", "restart")
 DEFAULT_INTERVAL_S = 1.0
 # A shorter hold only stops its units: systemd is slow to load a drop-in, above all in a busy search.
 SHORTEST_BAN_S = 1.0
@@ -64,7 +67,7 @@ class ProcessFault(Fault):
     Excuses: An exit of the units that it is aimed at; with a `pattern`, of any unit.
     """
 
-    title: ClassVar[str] = "Kill, terminate, pause, restart or repeatedly crash processes of a node"
+    title: ClassVar[str] = "Kill, terminate, stop, pause, restart or repeatedly crash processes of a node"
     about: ClassVar[Sequence[str]] = (
         "Acts on the processes of services, or on those whose command line matches a pattern. By default it "
         "acts on the services of the node's systems.",
@@ -74,6 +77,7 @@ class ProcessFault(Fault):
         "service. PID 1, ssh, dbus, and the services of systemd and the testbed are never touched.",
         "C(kill) sends SIGKILL and C(terminate) SIGTERM, once, at the start. The service's own supervision "
         "may restart it, unless O(hold=true).",
+        "C(stop) is C(systemctl stop), and keeps the service down until the end.",
         "C(pause) stops all processes with SIGSTOP until the end, including new ones.",
         "C(restart) is C(systemctl restart). C(crash_loop) sends SIGKILL at every O(interval) until the end.",
     )
@@ -86,13 +90,14 @@ class ProcessFault(Fault):
         ),
         "pattern": Parameter(
             pattern,
-            "Instead of `unit`: hits the processes whose command lines match. Not with `restart` or `hold`.",
+            "Instead of `unit`: hits the processes whose command lines match. Not with `stop`, `restart` or "
+            "`hold`.",
             phrase="{}",
         ),
         "program": Parameter(
             program_name,
             "Hits only those processes of the units that have this name, such as a server under its manager. "
-            "Not with `pattern`, `restart` or `hold`.",
+            "Not with `pattern`, `stop`, `restart` or `hold`.",
             phrase="only {}",
         ),
         "hold": Parameter(
@@ -125,9 +130,9 @@ class ProcessFault(Fault):
             meaning="its processes get SIGKILL, and may be restarted",
         ),
         Cell(
-            "stopped", "{nodes} stopped", [{"action": "terminate", "hold": True}], shortest_s=2,
-            hidden_by=[UNIT], is_promised=True, title="stopped", place=2, hits_unit=True, is_mild=True,
-            meaning="it is shut down in good order, and kept down",
+            "stopped", "{nodes} stopped", [{"action": "stop"}], shortest_s=2, hidden_by=[UNIT],
+            is_promised=True, title="stopped", place=2, hits_unit=True, is_mild=True,
+            meaning="it gets `systemctl stop`, and is kept down",
         ),
         Cell(
             "paused", "{nodes} paused", [{"action": "pause"}], hidden_by=[UNIT], is_promised=True,
@@ -149,6 +154,12 @@ class ProcessFault(Fault):
             "pids with start times, all dead; restarts counted by systemd; seconds until active again",
         ),
         Row("process: terminate", "action: terminate, nodes: [n1]", "SIGTERM, else the same", "the same"),
+        Row(
+            "process: stop",
+            "action: stop, nodes: [n1]",
+            "systemctl stop, and a drop-in that prevents a start",
+            "the unit is stopping, or is down and has lost processes",
+        ),
         Row(
             "process: pause",
             "action: pause, nodes: [n1]",
@@ -207,8 +218,8 @@ class ProcessFault(Fault):
         if "program" in params and "pattern" in params:
             yield Mistake("program", given="together with pattern", allowed="one of them")
         for key in ("pattern", "program"):
-            if key in params and (action == "restart" or params["hold"]):
-                word = "restart" if action == "restart" else "hold"
+            if key in params and (action in BY_SYSTEMD or params["hold"]):
+                word = action if action in BY_SYSTEMD else "hold"
                 allowed = "unit, as only a unit can be kept down or restarted"
                 yield Mistake(key, given=f"with {word}", allowed=allowed)
 
@@ -225,7 +236,7 @@ class ProcessFault(Fault):
     @staticmethod
     def acts_throughout(params: Mapping[str, Any]) -> bool:
         """Return whether the processes are kept from working until the end."""
-        return bool(params.get("hold")) or params["action"] in ("pause", "crash_loop")
+        return bool(params.get("hold")) or params["action"] in ("stop", "pause", "crash_loop")
 
     @staticmethod
     def crashes(params: Mapping[str, Any]) -> bool:
@@ -250,7 +261,7 @@ class ProcessFault(Fault):
     def plan(params: dict[str, Any], targets: Targets) -> dict[str, dict[str, Any]]:
         """Return each node's part of the plan; units default to those of its systems. Raises ValueError."""
         common: dict[str, Any] = {"action": params["action"]}
-        if params["hold"]:
+        if params["hold"] or params["action"] == "stop":
             common["hold"] = True
         if params["action"] == "crash_loop":
             common["interval_s"] = params.get("interval", DEFAULT_INTERVAL_S)
@@ -356,18 +367,21 @@ class ProcessFault(Fault):
         if self.action == "pause":
             self.hits.stop_all()
             self._keep(self.hits.stop_all, PAUSE_LOOK_S)
-        elif self.action == "restart":
-            self._restart()
+        elif self.action in BY_SYSTEMD:
+            for process in self._targets():
+                self.hits.note(process)
         elif self.action == "terminate":
             self.hits.send(signal.SIGTERM, self._targets())
         else:
             self.hits.kill_all()
+        if self.action == "restart":
+            self._restart()
         if self.action == "crash_loop":
             self._keep(self.hits.kill_all, float(self.program["interval_s"]))
         if containers:
             self._keep(partial(self._end_new_runs, {one.invocation for one in containers}), PAUSE_LOOK_S)
         if self.hold:
-            # The processes are dead already; a busy systemd must not postpone the start in the ledger.
+            # A busy systemd must not postpone the start in the ledger.
             threading.Thread(target=self._keep_down, daemon=True).start()
 
     def _keep(self, step: Callable[[], None], interval_s: float) -> None:
@@ -381,8 +395,6 @@ class ProcessFault(Fault):
                 self.hits.send(signal.SIGKILL, list(filter(None, [processes.read_process(container.pid)])))
 
     def _restart(self) -> None:
-        for process in self._targets():
-            self.hits.note(process)
         done = service_units.systemctl("restart", "--no-block", "--", *self.before)
         if done.returncode != 0:
             raise RuntimeError(f"systemctl restart: {done.stderr.strip()}")
@@ -424,13 +436,16 @@ class ProcessFault(Fault):
     def _proof(self, effect: Effect) -> dict[str, Any]:
         """Return whether the fault is `present` and `effective`, by the rule of its action."""
         if self.hold:
-            has_terminated = self.action == "terminate" and self.hits.count > 0
-            stopping = effect.being_stopped() if has_terminated else []
+            may_take_time = self.action != "kill" and self.hits.count > 0
+            stopping = effect.being_stopped() if may_take_time else []
             guarded = _start_ban.is_banned(self.name, effect.now)
+            lacks_ban = self.bans and not guarded
             if self.is_managed:
                 proof = effect.of_managed_hold(stopping)
+            elif self.action == "stop":
+                proof = effect.of_stop(stopping, lacks_ban)
             else:
-                proof = effect.of_hold(stopping, self._still_at_work(), lacks_ban=self.bans and not guarded)
+                proof = effect.of_hold(stopping, self._still_at_work(), lacks_ban)
             return {**proof, "guarded": guarded}
         if self.action == "pause":
             return effect.of_pause(self.keeper)

@@ -97,7 +97,7 @@ def _systemctl(words: list[str], nodes: list[str], around: Surroundings) -> Acti
     touched, stopped = ("unit", unit), ("unit", unit, "stopped")
     verbs: dict[str, Activity] = {
         "start": End(touched, nodes),
-        "stop": Begin({**fault, "hold": True}, stopped),
+        "stop": Begin({**fault, "action": "stop"}, stopped),
         "restart": End(stopped, nodes, otherwise=Begin({**fault, "action": "restart"}, touched)),
         "kill": Begin(fault, touched),
     }

@@ -16,6 +16,7 @@ pytestmark = pytest.mark.lab
 DOWN = ("inactive", "failed")
 
 NODE, UNIT = "n1", "etcd.service"
+STOP = {"action": "stop", "hold": True}
 
 
 @pytest.fixture(scope="module")
@@ -183,11 +184,38 @@ def slow_unit(node):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("program", [{"action": "terminate", "hold": True}, {"action": "restart"}])
+@pytest.mark.parametrize("program", [{"action": "terminate", "hold": True}, STOP, {"action": "restart"}])
 def test_a_unit_that_is_slow_to_stop_proves_the_fault_and_runs_again(node, slow_unit, program):
     last = proof(stage(node, NODE, [process(1, 4, units=[slow_unit], **program)], pace=1).finish())
     assert (last["effective"], last["alive"], last["stopping"]) == (True, 1, [slow_unit])
     assert node.on(NODE, f"systemctl is-active {slow_unit}").strip() == "active"
+
+
+@pytest.fixture
+def orderly_unit(node):
+    """A unit with its own way to stop, which spares one of its two processes."""
+    file = "/run/systemd/system/orderly.service"
+    lines = [
+        "[Service]",
+        "ExecStart=sh -c 'sleep infinity & exec sleep infinity'",
+        "ExecStop=cp /proc/${MAINPID}/comm /run/alive-at-stop",
+        "KillMode=process",
+    ]
+    node.on(NODE, f"printf '%s\\n' {shlex.join(lines)} > {file}; systemctl start orderly")
+    yield "orderly.service"
+    node.on(NODE, "systemctl kill --signal=KILL orderly; systemctl stop orderly", check=False)
+    node.on(NODE, f"rm -f {file} /run/alive-at-stop; systemctl daemon-reload")
+    node.on(NODE, "systemctl reset-failed orderly", check=False)
+
+
+@pytest.mark.slow
+def test_a_stop_ends_a_unit_in_its_own_way(node, orderly_unit):
+    last = proof(stage(node, NODE, [process(1, 4, units=[orderly_unit], **STOP)]).finish())
+    assert (last["effective"], last["guarded"], last["hit"], last["alive"]) == (True, True, 2, 1)
+    assert node.on(NODE, f"cat /run/alive-at-stop; systemctl is-active {orderly_unit}").split() == [
+        "sleep",
+        "active",
+    ]
 
 
 @pytest.fixture
@@ -207,7 +235,7 @@ def ordered_units(node):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("action", ["kill", "terminate"])
+@pytest.mark.parametrize("action", ["kill", "terminate", "stop"])
 def test_units_run_again_although_the_stop_of_one_still_waits_at_the_heal(node, ordered_units, action):
     stage(node, NODE, [process(1, 3, action=action, hold=True, units=ordered_units)], pace=1).finish()
     wait_until(lambda: not node.on(NODE, "systemctl list-jobs --no-legend").strip(), "the last job")

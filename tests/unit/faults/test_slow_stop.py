@@ -18,6 +18,7 @@ SERVER = processes.Process(4711, 1, "server", "S", UNIT)
 RUNNING = {"ActiveState": "active", "InvocationID": "first"}
 STOPPING = {"ActiveState": "deactivating", "SubState": "stop-sigterm", "InvocationID": "first", "Job": "7"}
 STOPPED = {"action": "terminate", "hold": True}
+STOPPED_BY_SYSTEMD = {"action": "stop", "hold": True}
 RESTARTED = {"action": "restart"}
 
 
@@ -69,7 +70,7 @@ def test_a_hold_bans_starts_unless_it_names_only_containers(node, target, bans):
     assert process.ProcessFault(context).bans == bans
 
 
-@pytest.mark.parametrize("program", [STOPPED, RESTARTED])
+@pytest.mark.parametrize("program", [STOPPED, STOPPED_BY_SYSTEMD, RESTARTED])
 def test_a_fault_has_acted_while_systemd_stops_the_unit(node, program):
     fault = node.apply(program)
     node.state = STOPPING
@@ -77,7 +78,7 @@ def test_a_fault_has_acted_while_systemd_stops_the_unit(node, program):
     assert (evidence["present"], evidence["effective"], evidence["stopping"]) == (True, True, [UNIT])
 
 
-@pytest.mark.parametrize("program", [STOPPED, RESTARTED])
+@pytest.mark.parametrize("program", [STOPPED, STOPPED_BY_SYSTEMD, RESTARTED])
 @pytest.mark.parametrize("state", [RUNNING, {**RUNNING, "Job": "7"}, {**STOPPING, "Job": ""}])
 def test_a_stop_that_systemd_has_not_begun_is_no_effect(node, program, state):
     fault = node.apply(program)
@@ -86,10 +87,17 @@ def test_a_stop_that_systemd_has_not_begun_is_no_effect(node, program, state):
     assert not evidence["effective"] and "stopping" not in evidence
 
 
-@pytest.mark.parametrize("program", [STOPPED, RESTARTED])
+@pytest.mark.parametrize("program", [STOPPED, STOPPED_BY_SYSTEMD, RESTARTED])
 def test_a_stop_that_began_before_the_fault_is_not_its_effect(node, program):
     node.state = STOPPING
     assert not node.apply(program).evidence()["effective"]
+
+
+def test_a_stop_that_has_ended_no_process_has_no_effect(node):
+    fault = node.apply(STOPPED_BY_SYSTEMD)
+    node.state = {"ActiveState": "inactive"}
+    evidence = fault.evidence()
+    assert (evidence["present"], evidence["effective"]) == (True, False)
 
 
 def test_a_signal_that_was_not_delivered_has_no_effect(node):
