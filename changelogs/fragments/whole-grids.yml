@@ -6,3 +6,6 @@ bugfixes:
     The grid's cell ``stopped`` uses that action, and so does ``systemctl stop`` in an experiment of the Chaos Toolkit. Both sent SIGTERM to
     all processes of the unit, which broke the orderly shutdown of a service such as Pacemaker.
   - "``testbed new`` no longer proposes ``runs_containers`` only because a handler could restart Docker."
+  - >-
+    A finding on requests that still fail explains the last outage, not an earlier and longer one. It names two holders of the floating address
+    as the cause, if they had it throughout.

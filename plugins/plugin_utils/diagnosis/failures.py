@@ -25,12 +25,13 @@ from ..records.judgement import (
     Judgement,
 )
 from ..records.kind import Kind
+from ..records.outage import Outage
 from . import places
 from .diagnosis import MAX_LINES, Diagnosis, Topic
 from .down_unit import DownUnit, end_words, never_came_back, stayed_down
 from .failed_requests import requests_in
 from .lasting import was_down_throughout
-from .outages import EDGE_S, diagnose_outage, hit_configuration
+from .outages import EDGE_S, diagnose_outage, hit_configuration, two_holders
 from .rehearsals import diagnose_rehearsal
 from .remedies import REMEDIES, packages
 from .scene import Scene
@@ -53,8 +54,11 @@ def _of_failure(scene: Scene, kind: str, judgement: Judgement) -> Diagnosis | No
         return diagnosis
     if kind in (SERVER_DOWN, NOT_RESTARTED, SERVER_CRASHED):
         return _of_server(scene, kind, judgement)
-    if kind in (OUTAGE, LOAD_FAILS):
-        return _of_outage(scene)
+    outages = scene.results.outages
+    if kind == OUTAGE:
+        return _of_outage(scene, outages)
+    if kind == LOAD_FAILS:
+        return _of_outage(scene, [outage for outage in outages if outage.until_end] or outages)
     if kind == LATE_RETURN:
         return _of_late_return(scene, judgement)
     if kind == TWO_HOLDERS:
@@ -109,9 +113,9 @@ def _of_server(scene: Scene, kind: str, judgement: Judgement) -> Diagnosis | Non
     )
 
 
-def _of_outage(scene: Scene) -> Diagnosis | None:
-    """Explain an outage. If it ended when a heal started a unit, that unit comes first."""
-    outage = longest(scene.results.outages)
+def _of_outage(scene: Scene, outages: Sequence[Outage]) -> Diagnosis | None:
+    """Explain the longest of some outages. If it ended when a heal started a unit, that unit comes first."""
+    outage = longest(outages)
     if outage is None:
         return None
     diagnosis = diagnose_outage(scene, outage)
@@ -138,7 +142,7 @@ def _of_late_return(scene: Scene, judgement: Judgement) -> Diagnosis:
             log=scene.first_error([(node, served.unit)]),
             where=places.of_settings(scene, node, served.unit),
         )
-    outage = _of_outage(scene)
+    outage = _of_outage(scene, scene.results.outages)
     is_explained = outage and outage.topic != Topic.SINGLE_HOST
     if outage and is_explained:
         return outage.model_copy(update={"title": title, "why": [*why, *outage.why][:MAX_LINES]})
@@ -168,17 +172,8 @@ def _of_two_holders(scene: Scene, judgement: Judgement) -> Diagnosis:
     is_from_the_start = (judgement.at_s or 0.0) < first_s
     if not is_from_the_start and (unit := _in_systemd(_down_while_both_held(scene, judgement))):
         return unit.model_copy(update={"why": [*unit.why[-1:], seen]})
-    return Diagnosis(
-        title=f"Two hosts have {address} at once",
-        cause=f"two holders of {address}",
-        why=[
-            seen,
-            "No fault was needed for that." if is_from_the_start else "No fault kept them apart then.",
-        ],
-        log=scene.first_error(scene.units_on(*judgement.nodes)),
-        where=places.of_address(scene, judgement.nodes[0], address),
-        topic=Topic.TWO_HOLDERS,
-    )
+    why = [seen, "No fault was needed for that." if is_from_the_start else "No fault kept them apart then."]
+    return two_holders(scene, address, judgement.nodes, why)
 
 
 def _of_lost_writes(scene: Scene) -> Diagnosis | None:

@@ -8,9 +8,11 @@ request to the last hop that has failed.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from ...module_utils.words import listed
+from ..judge.holdings import overlaps
 from ..records.outage import Holding, Outage
 from ..records.plan_faults import PlannedFault
 from ..records.site_map import Flow
@@ -59,7 +61,8 @@ def diagnose_outage(scene: Scene, outage: Outage) -> Diagnosis:
     if outage.began_before or not (outage.during or outage.after):
         return _with_hop(scene, Diagnosis(title="The site fails without any fault", why=[requests.seen]), hop)
     if outage.after:
-        return _with_hop(scene, _after_the_heal(scene, outage, requests.seen), hop)
+        diagnosis = _of_shared_address(scene, outage, requests.seen)
+        return diagnosis or _with_hop(scene, _after_the_heal(scene, outage, requests.seen), hop)
     fault = scene.plan.fault(outage.during[-1])
     node = scene.hit_node(fault)
     case = _Case(scene, outage, fault, node, requests, out_until_s(scene, fault, outage), hop)
@@ -82,6 +85,28 @@ def _with_hop(scene: Scene, diagnosis: Diagnosis, hop: FailedHop | None) -> Diag
         "where": places.first_few([*places.of_configuration(scene, hop.node, hop.unit), *diagnosis.where]),
     }
     return diagnosis.model_copy(update=update)
+
+
+def two_holders(scene: Scene, address: str, nodes: Sequence[str], why: list[str]) -> Diagnosis:
+    """Return the diagnosis that some nodes had one address at once."""
+    return Diagnosis(
+        title=f"Two hosts have {address} at once",
+        cause=f"two holders of {address}",
+        why=why,
+        log=scene.first_error(scene.units_on(*nodes)),
+        where=places.of_address(scene, nodes[0], address),
+        topic=Topic.TWO_HOLDERS,
+    )
+
+
+def _of_shared_address(scene: Scene, outage: Outage, seen: str) -> Diagnosis | None:
+    """Explain an outage after a fault, throughout which two hosts had the load's address."""
+    entrances = {flow.via for flow in scene.site_map.flows if flow.is_load}
+    for address, old, new, period in overlaps(scene.results.holdings):
+        if address in entrances and period.from_s <= outage.from_s + EDGE_S and explains(outage, period.to_s):
+            both = f"After the fault had ended, {scene.names(old, new)} both had {address}."
+            return two_holders(scene, address, [old, new], [both, seen])
+    return None
 
 
 def _after_the_heal(scene: Scene, outage: Outage, seen: str) -> Diagnosis:

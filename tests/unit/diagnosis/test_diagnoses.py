@@ -549,6 +549,18 @@ def test_a_unit_that_stays_down_explains_two_holders_only_if_its_start_ends_that
     assert diagnosis_of(CRASH, "two holders", **keys, **STAYED_DOWN).topic == topic
 
 
+@pytest.mark.parametrize(
+    ("both_from_s", "both_to_s", "topic"),
+    [(12, 20, Topic.TWO_HOLDERS), (12, 16, Topic.SLOW_FAILOVER), (19, 20, Topic.SLOW_FAILOVER)],
+)
+def test_requests_that_still_fail_are_explained_by_the_last_outage(both_from_s, both_to_s, topic):
+    last = Outage(from_s=15, to_s=20, proved_s=5, after="one", until_end=True)
+    holdings = [holding("lb1", to_s=2), holding("lb2", 11), holding("lb1", both_from_s, both_to_s)]
+    found = diagnosis_of(pause("haproxy", "lb1"), LOAD_FAILS, outages=[ENDED, last], holdings=holdings)
+    assert found.topic == topic
+    assert "at least 5.0 s" in found.why[1]
+
+
 @given(st.floats(0.1, 300), st.floats(0, 400), st.floats(0, 100))
 def test_a_cause_explains_an_outage_that_it_outlasts_and_never_one_of_over_twice_its_length(
     outage_s, cause_s, more_s
