@@ -22,6 +22,7 @@ USUAL_PORTS = {"http": 80, "https": 443}
 WITHOUT_LOGIN = {"postgresql": "/DATABASE", "mysql": "/DATABASE", "amqp": "", "redis": ""}
 """For each store, the rest of a URL that the user must fill in."""
 CLASSIC_QUEUES = "write classic if your application uses such queues; RabbitMQ 4 does not replicate them"
+NEEDS_LOGIN = "# FILL IN the login, check that this port takes writes, and remove the # before `load`:"
 NO_CONTAINS = "# Its answers share no fixed text. Add `contains` if you can, to catch error pages."
 HostName = Annotated[str, Field(pattern=r"^[a-z0-9.-]{0,253}$")]
 
@@ -209,7 +210,7 @@ def load_lines(ranked: Sequence[Candidate]) -> list[str]:
     """Return the best load for `system.yml`, and others as comments. So is one that lacks a login."""
     best, *others = ranked
     if best.probe.needs_login:
-        lines = ["# FILL IN the login, and remove the # before `load`:", f"# load: {_written(best)}"]
+        lines = [NEEDS_LOGIN, f"# load: {_written(best)}"]
     else:
         lines = [f"load: {_written(best)} # it reaches most of the site"]
     if best.is_http and not best.contains:
