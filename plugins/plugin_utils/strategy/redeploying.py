@@ -93,7 +93,7 @@ def with_time_limit(scenario: dict[str, Any], cluster: ClusterView, system: str)
     *earlier, last = scenario["conditions"] or [{}]
     action = cluster.actions.get(system, {}).get(last["name"], {}) if last.get("type") == "action" else {}
     if action.get("in_grid"):
-        limit_s = action["timeout"]
+        limit_s = action["timeout"] * (2 if last.get("twice") else 1)
     elif "rehearsal" in action:
         host = last.get("nodes", [""])[0]
         limit_s = time_limit_s(declared_rehearsal(action["rehearsal"], system, host, cluster))

@@ -348,7 +348,8 @@ def test_a_twin_runs_its_playbooks_at_once_after_a_failover_and_after_a_reboot()
         assert judges_outage(plan, space)
         compiled = compile_plan("cell", parse_model(Scenario, scenario_of(plan, 1, space), ""), space.cluster)
         last = compiled["faults"][-1]
-        assert (last["playbook"]["files"], last["for_s"]) == (["site.yml"], 1800)
+        limit_s = 3600 if plan == plans["unchanged"] else 1800
+        assert (last["playbook"]["files"], last["for_s"]) == (["site.yml"], limit_s)
         assert compiled["duration_s"] - last["end_s"] == 11
         assert bool(last["params"].get("twice")) == (plan == plans["unchanged"])
     assert not playbook_plans(campaign_of(site(redeploy=False)).space)
