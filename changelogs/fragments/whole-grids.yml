@@ -10,3 +10,4 @@ bugfixes:
     A finding on requests that still fail explains the last outage, not an earlier and longer one. It names two holders of the floating address
     as the cause, if they had it throughout.
   - The grid's cell ``unchanged`` runs the playbooks twice, and now gives each run the whole time limit.
+  - The copies of a twin's host are spread over the machine's processors. On two cores, all copies of a site with one host ran on the same core.

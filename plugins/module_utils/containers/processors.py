@@ -21,17 +21,25 @@ FILE = "processors"
 """In the folder of a host, the numbers of its processors."""
 
 
-def choose(available: Sequence[int], cpus: float, of_others: Iterable[int]) -> list[int]:
-    """Return the processors for a limit: those that the other hosts have least often. Pure."""
+def choose(
+    available: Sequence[int], cpus: float, of_others: Iterable[int], of_copies: Iterable[int] = ()
+) -> list[int]:
+    """Return the processors for a limit: those that a host's copies, and then all hosts, have least. Pure.
+
+    Its copies in other labs are as busy as the host, while any other host may be idle.
+    """
     uses = Counter(of_others)
-    return sorted(sorted(available, key=lambda number: uses[number])[: math.ceil(cpus)])
+    copies = Counter(of_copies)
+    return sorted(sorted(available, key=lambda number: (copies[number], uses[number]))[: math.ceil(cpus)])
 
 
 def assign(lab: LabPaths, name: str, cpus: float) -> list[int]:
     """Return the processors of a host, and note them for the hosts of all labs. Raises OSError."""
     own = lab.node(name).home / FILE
     others = [path for path in lab.home.parent.glob(f"*/nodes/*/{FILE}") if path != own]
-    chosen = choose(of_machine(), cpus, [number for path in others for number in _noted(path)])
+    of_others = [number for path in others for number in _noted(path)]
+    of_copies = [number for path in others if path.parent.name == name for number in _noted(path)]
+    chosen = choose(of_machine(), cpus, of_others, of_copies)
     own.write_text(" ".join(map(str, chosen)), encoding="ascii")
     return chosen
 

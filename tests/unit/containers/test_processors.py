@@ -27,3 +27,17 @@ def test_hosts_of_any_size_are_spread_evenly(available, limits):
         taken += choose(available, cpus, taken)
     uses = [taken.count(number) for number in available]
     assert max(uses) - min(uses) <= 1
+
+
+@given(st.integers(1, 8), st.integers(1, 6), st.integers(1, 16))
+def test_the_copies_of_each_host_are_spread_evenly(processor_count, host_count, lab_count):
+    available = list(range(processor_count))
+    taken = []
+    of_copies = [[] for _host in range(host_count)]
+    for own in of_copies * lab_count:
+        chosen = choose(available, 1, taken, own)
+        taken += chosen
+        own += chosen
+    for own in of_copies:
+        uses = [own.count(number) for number in available]
+        assert max(uses) - min(uses) <= 1
