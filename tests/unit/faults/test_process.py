@@ -76,7 +76,7 @@ def test_a_node_without_a_unit_is_refused():
         ({}, "action: is required but missing"),
         (
             {"action": "murder"},
-            "action: given 'murder'; allowed: crash_loop, kill, pause, restart, terminate",
+            "action: given 'murder'; allowed: crash_loop, kill, pause, restart, stop, terminate",
         ),
         ({"action": "kill", "unit": "ssh"}, "unit: given 'ssh'; allowed: any service but ssh, dbus"),
         ({"action": "kill", "unit": "systemd-networkd.service"}, "unit: given 'systemd-networkd.service'"),
