@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
 from unittest import mock
 
@@ -28,6 +29,16 @@ def stored(project):
     return Summary.read_file(Path("baseline.json"))
 
 
+def take_as_stops(journal):
+    """Give the stored runs of the cell `stopped` its present fault; `--resume` would run them again."""
+    episodes = list(map(json.loads, journal.read_text().splitlines()))
+    for fault in (fault for episode in episodes for fault in episode["plan"]["faults"]):
+        if fault["variant"] == "stopped":
+            del fault["parameters"]["hold"]
+            fault["parameters"]["action"] = "stop"
+    journal.write_text("".join(f"{json.dumps(episode)}\n" for episode in episodes))
+
+
 def replayed():
     """Return the grid that this release makes of the stored runs, compared with the baseline."""
     keys = yaml.safe_load(Path("inventories/site/cluster.yml").read_text())
@@ -39,6 +50,7 @@ def replayed():
     summary.earlier = given_grid("baseline.json", Path("runs"), "site")
     summary.fails_only_if_worse = True
     (folder,) = Path("runs").glob("*-grid-site")
+    take_as_stops(folder / "episodes.jsonl")
     idle_labs = mock.Mock(check=lambda _samples: {})
     GridRun(space, summary, folder, mock.Mock(), 1).run(idle_labs, bool)
     return summary
