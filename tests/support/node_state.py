@@ -71,9 +71,10 @@ def files(folder: str) -> list[str]:
 def limits() -> list[str]:
     """Return the limits of the services, as systemd reports them; a timer loads systemd-tmpfiles-clean."""
     names = "--property=Id,MemoryMax,TasksMax,CPUQuotaPerSecUSec,LimitNOFILE,LimitNPROC,FreezerState"
-    lines = output_of("systemctl", "show", "*.service", names)
+    text = "\n".join(output_of("systemctl", "show", "*.service", names))
+    units = [" ".join(block.split()) for block in text.split("\n\n")]
     return [
-        line for line in lines if not re.search(r"=(foundation-testbed-run|run-|user|systemd-tmpf)", line)
+        unit for unit in units if not re.search(r"=(foundation-testbed-run|run-|user|systemd-tmpf)", unit)
     ]
 
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.paths import AGENT
 from fault_lab import install_agent, put, stage, unchanged
 from support import wait_until
 
@@ -81,6 +82,7 @@ def end(staged):
     wait_until(
         lambda: [status(staged.lab, each) for each in ("State", "TracerPid")] == ["S", "0"], "the writer"
     )
+    staged.lab.on(NODE, f"python3 {AGENT} heal {staged.run}")  # or a later test's reboot resumes its plan
 
 
 @pytest.mark.parametrize(
