@@ -11,3 +11,6 @@ bugfixes:
     as the cause, if they had it throughout.
   - The grid's cell ``unchanged`` runs the playbooks twice, and now gives each run the whole time limit.
   - The copies of a twin's host are spread over the machine's processors. On two cores, all copies of a site with one host ran on the same core.
+  - >-
+    A reboot waits for a unit that systemd kills only after 90 s; it gave up after 30 s. The grid repeats such a reboot for long enough also on a single
+    point of failure, where the cell stayed inconclusive. If the host then serves too late, the finding names the unit that was slow to stop.

@@ -18,6 +18,8 @@ from .witness import Witness
 
 # Seconds for a node to go down by itself, multiplied by its switch's patience.
 SHUTDOWN_S = 30.0
+# Further seconds for a unit that does not stop, which systemd by default kills after that time.
+STOP_TIMEOUT_S = 90.0
 # Seconds from a node's ssh greeting until it reports its boot id, multiplied by its switch's patience.
 LET_IN_S = 6.0
 # Seconds for which a node's cut waits for those of the other nodes.
@@ -76,10 +78,17 @@ class PowerFault(ProviderFault[Switch]):
 
     def _have_it_go_down(self, switch: Switch, entry: Record) -> Optional[int]:
         """Make the node go down by itself; returns how many of this machine's processes ended."""
-        old, patience_s = switch.processes(), SHUTDOWN_S * switch.patience
+        old = switch.processes()
+        patience_s = SHUTDOWN_S * switch.patience + STOP_TIMEOUT_S
         if switch.boot_id() == entry["boot_id"]:  # else a previous worker has done it
             OWN_ACT[self.fault["action"]](switch)
-        if not wait_until(lambda: switch.boot_id() != entry["boot_id"], patience_s):
+
+        def is_down() -> bool:
+            if not self._wanted():
+                raise LabError(f"the run was stopped before {switch.name} went down")
+            return switch.boot_id() != entry["boot_id"]
+
+        if not wait_until(is_down, patience_s):
             raise LabError(f"{switch.name} did not go down within {patience_s:g} s")
         return len(old - switch.processes()) if old else None
 

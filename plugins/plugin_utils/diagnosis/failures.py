@@ -35,6 +35,7 @@ from .outages import EDGE_S, diagnose_outage, hit_configuration, two_holders
 from .rehearsals import diagnose_rehearsal
 from .remedies import REMEDIES, packages
 from .scene import Scene
+from .slow_stop import diagnose_slow_stop
 
 
 def diagnose(scene: Scene, kinds: Iterable[str]) -> dict[str, Diagnosis]:
@@ -128,11 +129,13 @@ def _of_outage(scene: Scene, outages: Sequence[Outage]) -> Diagnosis | None:
 
 
 def _of_late_return(scene: Scene, judgement: Judgement) -> Diagnosis:
-    """Name the unit that came back last, or else the hop at which the requests kept failing."""
+    """Name a unit that was slow to stop, or the one that came back last, or else the hop that failed."""
     served = scene.results.serving_again
     node = judgement.nodes[0]
     why = [scene.shortened(judgement.reason)]
     title = f"{scene.names(node)} serves again too late"
+    if slow_stop := diagnose_slow_stop(scene, node, why[0]):
+        return slow_stop
     if served and served.unit:
         name = scene.label(node, served.unit)
         return Diagnosis(

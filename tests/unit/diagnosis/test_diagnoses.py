@@ -32,13 +32,18 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.host_fa
     UnitFacts,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import (
+    LATE_RETURN,
     LOAD_FAILS,
     Judgement,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_lines import LogLine
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_message import level_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.origins import Origin
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage import Holding, Outage
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage import (
+    Holding,
+    Outage,
+    ServingAgain,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.playbook_runs import (
     PlaybookRun,
@@ -662,3 +667,29 @@ def test_debians_mariadb_keeps_its_pause_and_gets_a_warning_but_its_nginx_gets_n
     assert "RestartSec=5s" in shipped_lines(debian_units / "mariadb.service")
     assert (remedy.service_settings, remedy.overrides) == (["Restart=on-failure"], ["Restart=on-abnormal"])
     assert after_crash(nginx=of_package(debian_units, "nginx.service")).remedy.overrides == []
+
+
+def after_late_return(*journal):
+    late = scene(REBOOT, LATE_RETURN, journals={"web1/nginx": journal})
+    late.results.serving_again = ServingAgain(from_s=2, least_s=93)
+    return diagnose(late, [LATE_RETURN])[LATE_RETURN]
+
+
+def test_a_late_return_names_the_unit_that_was_slow_to_stop():
+    diagnosis = after_late_return(
+        (2, "Stopping nginx.service - A web server..."),
+        (92, "nginx.service: State 'stop-sigterm' timed out. Killing."),
+        (92, "Stopped nginx.service - A web server."),
+    )
+    assert diagnosis.title == "nginx is slow to stop"
+    assert "90.0 s" in diagnosis.why[1] and "TimeoutStopSec" in diagnosis.why[2]
+    assert "own.conf" in diagnosis.where[0]
+
+
+@given(st.floats(-100, 200), st.floats(0, 200))
+def test_a_stop_is_blamed_only_if_it_covers_most_of_the_time_until_the_return(began_s, took_s):
+    ended_s = began_s + took_s
+    diagnosis = after_late_return((began_s, "Stopping nginx.service..."), (ended_s, "Stopped nginx.service."))
+    covered_s = min(ended_s, 95) - max(began_s, 2)
+    assert (diagnosis.title == "nginx is slow to stop") == (covered_s > 93 / 2)
+    assert not any("TimeoutStopSec" in line for line in diagnosis.why)

@@ -166,14 +166,15 @@ def test_a_unit_that_is_slow_to_stop_is_measured_by_holding_the_fault():
     assert grid.cell("lb/haproxy", "stopped").text == "2.0 s"
 
 
+@pytest.mark.parametrize("keys", [{}, {"single_points": {"cache": "60s"}}])
 @pytest.mark.parametrize("shutdown_s", [11.4, 15.9, 91.0])
-def test_a_reboot_is_repeated_for_longer_if_its_host_is_slow_to_shut_down(shutdown_s):
+def test_a_reboot_is_repeated_for_longer_if_its_host_is_slow_to_shut_down(shutdown_s, keys):
     def slow(said, job):
         if "rebooted" in said and job.about.plan.faults[0].for_ms < 1000 * shutdown_s:
             return {"void": "unproved fault", "late_s": shutdown_s}
         return {}
 
-    grid = Simulation(space_of(only=["cache", "rebooted"]), changed=slow)
+    grid = Simulation(space_of(site(**keys), only=["cache", "rebooted"]), changed=slow)
     assert grid.cell("cache", "rebooted").state == CellState.PASSED
     assert [job.options.heal_from_s for job in grid.runs("rebooted")] == [None, None]
 

@@ -55,7 +55,7 @@ def _next_plan(cell: GridCell, usual: FaultPlan, progress: CellProgress, space: 
     if longer := _longer_plan(cell, usual, progress, space):
         return longer
     if progress.is_open and _had_two_holders_until_heal(progress):
-        return plan_of(cell, space, max(needed_stretch(progress, usual), CLEAR_FACTOR))
+        return plan_of(cell, space, max(needed_stretch(cell, progress), CLEAR_FACTOR))
     if suspected := suspected_plan(progress):
         return suspected
     if failure := progress.unconfirmed:
@@ -64,7 +64,7 @@ def _next_plan(cell: GridCell, usual: FaultPlan, progress: CellProgress, space: 
         return _plan_at_other_moment(cell, usual, progress, space)
     if _awaits_takeover(cell, space):
         return _extended(usual, space)
-    return plan_of(cell, space, needed_stretch(progress, usual))
+    return plan_of(cell, space, needed_stretch(cell, progress))
 
 
 def _awaits_takeover(cell: GridCell, space: Space) -> bool:

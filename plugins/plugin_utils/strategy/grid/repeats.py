@@ -13,7 +13,7 @@ from ..space import Space
 from ..trial import Trial
 from .cell_progress import CellProgress
 from .cells import plan_of
-from .columns.column import GridCell
+from .columns.column import MIN_FAULT_MS, GridCell
 from .grid_results import CellState
 
 LONGEST_FAULT_MS = 120_000
@@ -39,7 +39,7 @@ def next_run(cell: GridCell, progress: CellProgress, space: Space) -> CellRun | 
     elif progress.unconfirmed:
         plan = progress.unconfirmed.plan
     elif not progress.judged:
-        plan = plan_of(cell, space, needed_stretch(progress, plan_of(cell, space)))
+        plan = plan_of(cell, space, needed_stretch(cell, progress))
     else:
         return None
     return run_of(plan, progress, is_repeat=bool(progress.failed))
@@ -64,16 +64,29 @@ def run_of(plan: FaultPlan, progress: CellProgress, is_repeat: bool) -> CellRun:
     return CellRun(Trial("recheck" if is_repeat else "cell", plan), options)
 
 
-def needed_stretch(progress: CellProgress, usual: FaultPlan) -> int:
-    """Return by what factor a cell's `usual` plan must be longer, as its void runs were too short."""
+def needed_stretch(cell: GridCell, progress: CellProgress) -> int:
+    """Return by what factor a cell's usual plan must be longer, as its void runs were too short."""
+    usual = plan_of(cell, progress.space)
     undecided = [episode for episode in progress.void if episode.outcome.void == Doubt.UNDECIDED]
     late_s = max([0.0, *(episode.outcome.site.late_s for episode in progress.void)])
     needed_ms = min(1000 * LATE_MARGIN * late_s, LONGEST_FAULT_MS)  # a node's records may claim any delay
-    missed_lengths = max((int(needed_ms // fault.for_ms) for fault in usual.faults), default=0)
+    missed_lengths = _stretch_to_outlast(needed_ms, cell, progress.space) - 1
     if undecided and is_one_crash(usual, progress.space):
         longest = max(LONGEST_FAULT_MS // usual.faults[0].for_ms, 1)
         return min(int(CRASH_FACTOR ** len(undecided)), longest) + missed_lengths
     return 1 + len(undecided) + missed_lengths
+
+
+def _stretch_to_outlast(needed_ms: float, cell: GridCell, space: Space) -> int:
+    """Return the least stretch at which each fault of a cell outlasts a time, or is as long as it may be."""
+    if not (needed_ms and cell.hits):
+        return 1
+    shortest_ms = {
+        stretch: min(fault.for_ms for fault in plan_of(cell, space, stretch).faults)
+        for stretch in range(1, LONGEST_FAULT_MS // MIN_FAULT_MS + 2)
+    }
+    enough_ms = min(needed_ms + 1, max(shortest_ms.values()))
+    return min(stretch for stretch, for_ms in shortest_ms.items() if for_ms >= enough_ms)
 
 
 def with_longer_crash(plan: FaultPlan) -> FaultPlan:
