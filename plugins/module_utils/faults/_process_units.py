@@ -83,8 +83,10 @@ def start_again(undo: Undo, others: Sequence[Undo]) -> list[str]:
     down = [state.name for state in states if not state.up or state.job]
     # A hold stops the sockets, and a socket fails if it cannot start its service.
     sockets = _closed_sockets(undo, others) if down or undo["hold"] else []
-    # systemd opens no socket whose service already runs.
-    too_early = [state for state in states if state.name not in down and set(state.sockets) & set(sockets)]
+    # systemd opens no socket whose service runs or is still stopping. A restart makes the socket wait.
+    too_early = [
+        state for state in states if (state.up or state.stopping) and set(state.sockets) & set(sockets)
+    ]
     service_units.start([state.name for state in too_early], "restart")
     _start([*sockets, *down])
     had_processes = [state for state in states if state.name in undo.get("with_processes", ())]

@@ -7,7 +7,7 @@ from __future__ import annotations
 import shlex
 
 import pytest
-from fault_lab import differences, install_agent, stage, state_of
+from fault_lab import install_agent, stage, unchanged
 from support import wait_until
 
 pytestmark = pytest.mark.lab
@@ -17,15 +17,15 @@ DOWN = ("inactive", "failed")
 
 NODE, UNIT = "n1", "etcd.service"
 STOP = {"action": "stop", "hold": True}
+IGNORES_SIGTERM = "ExecStart=env --ignore-signal=TERM sleep infinity"
 
 
 @pytest.fixture(scope="module")
 def node(lab):
     """A node with this checkout's agent; the tests must leave it unchanged."""
     install_agent(lab, NODE)
-    before = state_of(lab, NODE)
-    yield lab
-    wait_until(lambda: differences(before, state_of(lab, NODE)) == [], "the node as it was")
+    with unchanged(lab, NODE):
+        yield lab
 
 
 def process(start_s, end_s, **program):
@@ -172,15 +172,28 @@ def test_a_kill_spares_the_command_that_cleans_up_after_it(node, tidy_unit, hold
 
 
 @pytest.fixture
-def slow_unit(node):
+def start_units(node):
+    """A function that starts units for one test, given their lines by name, and returns the names."""
+    started = []
+
+    def start_units(units):
+        started.extend(units)
+        for name, lines in units.items():
+            node.on(NODE, f"printf '%s\\n' {shlex.join(lines)} > /run/systemd/system/{name}")
+        node.on(NODE, f"systemctl start {' '.join(units)}")
+        return list(units)
+
+    yield start_units
+    names = " ".join(started)
+    node.on(NODE, f"systemctl stop --no-block {names}; systemctl kill --signal=KILL {names}", check=False)
+    node.on(NODE, f"systemctl stop {names}; cd /run/systemd/system; rm {names}; systemctl daemon-reload")
+    node.on(NODE, f"systemctl reset-failed {names}", check=False)
+
+
+@pytest.fixture
+def slow_unit(start_units):
     """A unit that ignores SIGTERM, so that systemd kills it after 25 s."""
-    file = "/run/systemd/system/slow.service"
-    lines = ["[Service]", "ExecStart=env --ignore-signal=TERM sleep infinity", "TimeoutStopSec=25"]
-    node.on(NODE, f"printf '%s\\n' {shlex.join(lines)} > {file}; systemctl start slow")
-    yield "slow.service"
-    node.on(NODE, "systemctl stop --no-block slow; systemctl kill --signal=KILL slow", check=False)
-    node.on(NODE, f"systemctl stop slow; rm {file}; systemctl daemon-reload")
-    node.on(NODE, "systemctl reset-failed slow", check=False)
+    return start_units({"slow.service": ["[Service]", IGNORES_SIGTERM, "TimeoutStopSec=25"]})[0]
 
 
 @pytest.mark.slow
@@ -191,47 +204,35 @@ def test_a_unit_that_is_slow_to_stop_proves_the_fault_and_runs_again(node, slow_
     assert node.on(NODE, f"systemctl is-active {slow_unit}").strip() == "active"
 
 
-@pytest.fixture
-def orderly_unit(node):
-    """A unit with its own way to stop, which spares one of its two processes."""
-    file = "/run/systemd/system/orderly.service"
-    lines = [
-        "[Service]",
-        "ExecStart=sh -c 'sleep infinity & exec sleep infinity'",
-        "ExecStop=cp /proc/${MAINPID}/comm /run/alive-at-stop",
-        "KillMode=process",
-    ]
-    node.on(NODE, f"printf '%s\\n' {shlex.join(lines)} > {file}; systemctl start orderly")
-    yield "orderly.service"
-    node.on(NODE, "systemctl kill --signal=KILL orderly; systemctl stop orderly", check=False)
-    node.on(NODE, f"rm -f {file} /run/alive-at-stop; systemctl daemon-reload")
-    node.on(NODE, "systemctl reset-failed orderly", check=False)
+@pytest.mark.slow
+def test_a_unit_that_is_still_stopping_at_the_end_runs_again_with_its_socket(node, start_units):
+    lines = ["[Unit]", "Requires=late.socket", "[Service]", IGNORES_SIGTERM, "TimeoutStopSec=8"]
+    socket, service = start_units({"late.socket": ["[Socket]", "ListenStream=@late"], "late.service": lines})
+    proof(stage(node, NODE, [process(1, 4, units=[service], **STOP)], pace=1).finish())
+    assert node.on(NODE, f"systemctl is-active {socket} {service}").split() == ["active", "active"]
 
 
 @pytest.mark.slow
-def test_a_stop_ends_a_unit_in_its_own_way(node, orderly_unit):
-    last = proof(stage(node, NODE, [process(1, 4, units=[orderly_unit], **STOP)]).finish())
-    assert (last["effective"], last["guarded"], last["hit"], last["alive"]) == (True, True, 2, 1)
-    assert node.on(NODE, f"cat /run/alive-at-stop; systemctl is-active {orderly_unit}").split() == [
-        "sleep",
-        "active",
+def test_a_stop_ends_a_unit_in_its_own_way(node, start_units):
+    lines = [
+        "[Service]",
+        "ExecStart=sh -c 'sleep infinity & exec sleep infinity'",
+        "ExecStop=cp /proc/${MAINPID}/comm /dev/shm/alive-at-stop",
+        "KillMode=process",
     ]
+    (unit,) = start_units({"orderly.service": lines})
+    last = proof(stage(node, NODE, [process(1, 4, units=[unit], **STOP)]).finish())
+    assert (last["effective"], last["guarded"], last["hit"], last["alive"]) == (True, True, 2, 1)
+    seen = node.on(NODE, f"cat /dev/shm/alive-at-stop; systemctl is-active {unit}")
+    assert seen.split() == ["sleep", "active"]
 
 
 @pytest.fixture
-def ordered_units(node):
+def ordered_units(start_units):
     """Two units. systemd stops the first only after the second, which takes 6 s to clean up."""
-    units = {
-        "first.service": ["[Service]", "ExecStart=sleep infinity"],
-        "second.service": ["[Unit]", "After=first.service", "[Service]", "ExecStart=sleep infinity",
-                           "ExecStopPost=sleep 6"],
-    }  # fmt: skip
-    for name, lines in units.items():
-        node.on(NODE, f"printf '%s\\n' {shlex.join(lines)} > /run/systemd/system/{name}")
-    names = " ".join(units)
-    node.on(NODE, f"systemctl start {names}")
-    yield list(units)
-    node.on(NODE, f"systemctl stop {names}; cd /run/systemd/system; rm {names}; systemctl daemon-reload")
+    first = ["[Service]", "ExecStart=sleep infinity"]
+    second = ["[Unit]", "After=first.service", *first, "ExecStopPost=sleep 6"]
+    return start_units({"first.service": first, "second.service": second})
 
 
 @pytest.mark.slow

@@ -103,6 +103,17 @@ def test_a_service_that_was_started_without_its_socket_is_restarted_with_it(syst
     assert systemd.commands == [("restart", "app.service"), ("start", "app.socket")]
 
 
+@pytest.mark.parametrize("active", ["deactivating", "active"])
+def test_a_service_whose_stop_has_not_ended_is_restarted_so_that_its_socket_waits(systemd, active):
+    systemd.set("app.service", triggers=("app.socket",))
+    systemd.set("app.socket")
+    undo = systemd.undo("app.service")
+    systemd.set("app.service", active, job=True, triggers=("app.socket",))
+    systemd.set("app.socket", "inactive")
+    _process_units.start_again(undo, [])
+    assert systemd.commands[0] == ("restart", "app.service")
+
+
 @pytest.mark.parametrize(("before", "commands"), [("running", [("restart", "old.service")]), ("exited", [])])
 def test_an_active_unit_without_a_process_is_restarted_if_it_had_one(systemd, before, commands):
     systemd.set("old.service", sub=before)
