@@ -86,7 +86,7 @@ class PowerFault(ProviderFault[Switch]):
         def is_down() -> bool:
             if not self._wanted():
                 raise LabError(f"the run was stopped before {switch.name} went down")
-            return switch.boot_id() != entry["boot_id"]
+            return bool(switch.boot_id() != entry["boot_id"])
 
         if not wait_until(is_down, patience_s):
             raise LabError(f"{switch.name} did not go down within {patience_s:g} s")
