@@ -17,6 +17,8 @@ from .log_message import message_first
 
 MOST_FILES, LINES_OF_FILE, LONGEST_TEXT = 3, 4, 300
 TAIL_BYTES = 1 << 16
+# Seconds by which a busy journal may take a line after a later one. More means that the clock was set back.
+LATE_S = 1.0
 # Time, host and process at the start of a line of the journal.
 _JOURNAL = re.compile(r"\d{4}-\d\d-\d\dT\S+ \S+ (?P<process>[^\s\[]+)\[\d+\]: ")
 # A line of a stack trace, which would hide the error before it: indented, or as Go prints it.
@@ -54,11 +56,25 @@ def _is_journal(path: Path) -> bool:
     return path.name.endswith(".service.log")
 
 
+def _in_order_of_writing(lines: list[str]) -> list[str]:
+    """Sort a journal's lines by their times, within each period in which the clock was not set back."""
+    keyed = []
+    period = 0
+    last_s = 0.0
+    for line in lines:
+        at_s = time_of(line) or last_s
+        if at_s < last_s - LATE_S:
+            period += 1
+        last_s = at_s
+        keyed.append(((period, at_s), line))
+    return [line for _key, line in sorted(keyed, key=lambda pair: pair[0])]
+
+
 def _end(path: Path) -> list[str]:
     lines: list[str] = []
     with contextlib.suppress(OSError), path.open("rb") as stream:
         stream.seek(max(0, stream.seek(0, os.SEEK_END) - TAIL_BYTES))
         lines = [] if b"\0" in (tail := stream.read()) else tail.decode("utf-8", "replace").splitlines()
     if _is_journal(path):
-        lines = list(map(own_text, lines))
+        lines = list(map(own_text, _in_order_of_writing(lines)))
     return [line for line in lines if line and not _FRAME.match(line)][-LINES_OF_FILE:]

@@ -34,5 +34,5 @@ def test_a_server_that_cannot_start_again_fails_and_is_reset_for_the_next_scenar
         -4000:
     ]
     assert [(server["node"], server["exited"]) for server in killed["down"]] == [("n1", True)]
-    assert "failed to open database" in " ".join(killed["down"][0]["lines"])
+    assert "permission denied" in " ".join(killed["down"][0]["lines"])
     assert bridge["machine"]["lab"] > 0
