@@ -217,14 +217,16 @@ def test_a_stop_ends_a_unit_in_its_own_way(node, start_units):
     lines = [
         "[Service]",
         "ExecStart=sh -c 'sleep infinity & exec sleep infinity'",
-        "ExecStop=cp /proc/${MAINPID}/comm /dev/shm/alive-at-stop",
+        "ExecStop=cat /proc/${MAINPID}/comm",
+        "SyslogIdentifier=orderly",
         "KillMode=process",
     ]
     (unit,) = start_units({"orderly.service": lines})
     last = proof(stage(node, NODE, [process(1, 4, units=[unit], **STOP)]).finish())
     assert (last["effective"], last["guarded"], last["hit"], last["alive"]) == (True, True, 2, 1)
-    seen = node.on(NODE, f"cat /dev/shm/alive-at-stop; systemctl is-active {unit}")
-    assert seen.split() == ["sleep", "active"]
+    logged = node.on(NODE, "journalctl --sync; journalctl --output=cat --identifier=orderly")
+    assert logged.split() == ["sleep"]  # the main process was still alive
+    assert node.on(NODE, f"systemctl is-active {unit}").strip() == "active"
 
 
 @pytest.fixture

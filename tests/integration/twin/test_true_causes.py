@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from contextlib import contextmanager
+
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagnosis import Topic
@@ -30,6 +32,18 @@ def grid(site, only, status):
     return last_campaign(site)
 
 
+@contextmanager
+def edited_system(site, edit):
+    proposed = (site / SYSTEM).read_text()
+    system = yaml.safe_load(proposed)
+    edit(system)
+    (site / SYSTEM).write_text(yaml.safe_dump(system))
+    try:
+        yield
+    finally:
+        (site / SYSTEM).write_text(proposed)
+
+
 def test_up_proposes_a_text_of_the_good_page_and_names_the_failed_unit(site):
     assert yaml.safe_load((site / SYSTEM).read_text())["load"]["contains"] == "Fresh fruit and vegetables"
     assert "guard on app1" in (site / "up.log").read_text()
@@ -49,19 +63,14 @@ def test_the_address_is_the_cause_while_the_same_balancer_is_paused(site):
 
 
 def test_an_error_page_is_an_outage_with_the_proposed_text(site):
-    (finding,) = grid(site, "catalogue,crashed", 10).findings
+    with edited_system(site, lambda system: system.pop("single_points")):
+        (finding,) = grid(site, "catalogue,crashed", 10).findings
     assert (finding.kind, finding.diagnosis.topic) == ("outage", Topic.SINGLE_HOST)
 
 
 def test_without_the_text_that_cell_is_inconclusive_after_one_run(site):
-    proposed = (site / SYSTEM).read_text()
-    system = yaml.safe_load(proposed)
-    del system["load"]["contains"]
-    (site / SYSTEM).write_text(yaml.safe_dump(system))
-    try:
+    with edited_system(site, lambda system: system["load"].pop("contains")):
         summary = grid(site, "catalogue,crashed", 11)
-    finally:
-        (site / SYSTEM).write_text(proposed)
     assert [cell.state for cell in summary.grid.cells if cell.column == "crashed"] == [CellState.INCONCLUSIVE]
     assert summary.totals.void[Doubt.CHANGED_ANSWERS] == 1
     assert summary.failed_units == {"app1": ["guard"]}
