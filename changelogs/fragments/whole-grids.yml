@@ -16,3 +16,4 @@ bugfixes:
     point of failure, where the cell stayed inconclusive. If the host then serves too late, the finding names the unit that was slow to stop.
   - A service with a socket, such as Docker, runs again after a fault at whose end it was still stopping. It stayed down, which gave a false finding.
   - The last lines of a server that stays down are in the order of their times. On a busy machine, earlier lines could hide the cause.
+  - Unbound on a twin's host also resolves outside names if it has no forwarder.

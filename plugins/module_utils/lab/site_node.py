@@ -21,6 +21,9 @@ from .site_server import first_boot_commands, source_of
 
 OUTSIDE_ADDRESS = "192.88.99.1"
 """What every name outside the site resolves to. The address is withdrawn (RFC 7526), so no site has it."""
+NS_RECORD = 2
+ROOT_SERVER = b"\x01a\x0croot-servers\x03net\x00"
+"""A name in the wire format of DNS."""
 LAB_NAMESPACE = "/run/foundation-testbed-lab"
 """On a server, the network namespace with its link to the lab."""
 FOLDER = "etc/foundation-testbed-twin"
@@ -167,6 +170,7 @@ def _observer_files(site: SiteNode) -> dict[str, str]:
             "local=//",
             "local=/#/",
             f"address=/#/{OUTSIDE_ADDRESS}",
+            f"dns-rr=.,{NS_RECORD},{ROOT_SERVER.hex()}",  # a recursive resolver asks for this first
         ),
         f"{FOLDER}/hosts": _lines(*site.host_lines),
         f"{UNITS}-names.service": _lines(
@@ -198,8 +202,10 @@ def _server_files(site: SiteNode, authorized_key: str) -> dict[str, str]:
         "etc/systemd/resolved.conf.d/foundation-testbed.conf": _lines(
             "[Resolve]", f"FallbackDNS={site.nameserver}"
         ),
-        # The twin cannot sign its answers with DNSSEC.
-        "etc/unbound/unbound.conf.d/foundation-testbed.conf": _lines("server:", "  val-permissive-mode: yes"),
+        # The twin has no DNSSEC, and denies that a name without a dot, such as `org`, exists.
+        "etc/unbound/unbound.conf.d/foundation-testbed.conf": _lines(
+            "server:", "  val-permissive-mode: yes", "  qname-minimisation: no"
+        ),
         "etc/sudoers.d/foundation-testbed": _lines(
             *(f'"{user}" ALL=(ALL:ALL) NOPASSWD: ALL' for user in site.users)
         ),
