@@ -17,3 +17,5 @@ bugfixes:
   - A service with a socket, such as Docker, runs again after a fault at whose end it was still stopping. It stayed down, which gave a false finding.
   - The last lines of a server that stays down are in the order of their times. On a busy machine, earlier lines could hide the cause.
   - Unbound on a twin's host also resolves outside names if it has no forwarder.
+  - The log lines that a verdict quotes for a unit that stays down are that unit's. They could be those of another unit on its host.
+  - The grid repeats a failed cell and tries its fix also if a measuring run has failed for the same cause.

@@ -281,7 +281,9 @@ class Lab:
         outcome = self.hosts.playbooks.run(Playbook([str(playbook)]), REMEDY_S, self.user.interrupted)
         left_out = [host for host in remedy.hosts if host not in outcome.by_host("ok", "changed")]
         if outcome.status != "succeeded":
-            return f"its tasks have {outcome.status}. {outcome.problem}".strip()
+            failed = next((task for task in outcome.tasks if task.status == "failed"), None)
+            where = f" at '{failed.name}' on {failed.host}" if failed else ""
+            return f"its tasks have {outcome.status}{where}. {outcome.problem}".strip()
         return f"its tasks did not reach {left_out[0]}" if left_out else ""
 
     def _aim(self, run: Run, job: Job) -> Run:

@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import os
 import re
+from collections.abc import Collection
 from datetime import datetime
 from pathlib import Path
 
@@ -25,9 +26,14 @@ _JOURNAL = re.compile(r"\d{4}-\d\d-\d\dT\S+ \S+ (?P<process>[^\s\[]+)\[\d+\]: ")
 _FRAME = re.compile(r"\s|\S+\(.*\)$|created by |goroutine \d+ ")
 
 
-def last_lines(logs: Path) -> list[str]:
-    """Return the ends of a node's logs: its log files, then its journals without systemd's own lines."""
+def last_lines(logs: Path, units: Collection[str] = ()) -> list[str]:
+    """Return the ends of a node's logs: its log files, then its journals without systemd's own lines.
+
+    If one of the `units` has a journal, the journals of all other units are left out.
+    """
     files = [path for path in sorted(logs.rglob("*")) if path.is_file() and UNIT_PREFIX not in path.name]
+    if own := [path for path in files if path.name.removesuffix(".log") in units]:
+        files = [path for path in files if path in own or not _is_journal(path)]
     ends = filter(None, map(_end, sorted(files, key=_is_journal)))
     return [quotable(line) for end in list(ends)[-MOST_FILES:] for line in end]
 

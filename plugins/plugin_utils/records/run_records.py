@@ -147,11 +147,17 @@ def read_run(folder: Path) -> RunRecords:
         if records.plan.checks.verify.paths:
             attempts = _lines(folder / VERIFICATIONS, records.problems)
             records.verifications = parse_attempts(attempts, records.problems)
-        down = [entry.get("node") for entry in records.ledger if entry.get("event") == "unhealthy"]
-        records.last_lines = {
-            node: last_lines(folder / "logs" / node) for node in records.plan.hosts if node in down
-        }
+        for node in records.plan.hosts:
+            own = (entry for entry in records.ledger if entry.get("node") == node)
+            if down := [entry for entry in own if entry.get("event") == "unhealthy"]:
+                records.last_lines[node] = last_lines(folder / "logs" / node, list(map(_blamed_unit, down)))
     return records
+
+
+def _blamed_unit(unhealthy: Entry) -> str:
+    """Return the unit that a verdict names for an unhealthy server; empty if there is none."""
+    units = unhealthy.get("exited") or unhealthy.get("abandoned")
+    return str(units[0]) if units and isinstance(units, list) else ""
 
 
 def write_json(path: Path, value: Any) -> None:

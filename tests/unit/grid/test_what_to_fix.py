@@ -118,12 +118,17 @@ def test_only_the_first_cell_of_a_named_cause_is_repeated_unless_its_repeat_pass
     assert any(finding.rate.failed == 2 for finding in grid.summary.findings)
 
 
-def test_a_measurement_explains_no_cell_as_it_is_never_repeated():
-    space = space_of(only=["nginx", "crashed"])
-    grid = Simulation(
-        space, changed=lambda _said, job: STAYS_DOWN if plan_of(job).faults and not job.remedy else {}
-    )
+def test_a_measurement_explains_no_cell_however_often_it_fails():
+    def changed(_said, job):
+        is_broken = plan_of(job).faults and not job.remedy
+        return STAYS_DOWN | {"timing": None, "follows": ""} if is_broken else {}
+
+    def measurement_first(running):
+        return min(running, key=lambda job: bool(job.remedy) or job.about.trial.purpose != "measure")
+
+    grid = Simulation(space_of(only=["nginx", "crashed"]), changed=changed, ends_next=measurement_first)
     assert grid.cell("web/nginx", "crashed").state == CellState.FAILED
+    assert grid.summary.findings[0].fix.has_held
 
 
 def test_a_grid_waits_for_a_running_repeat_that_another_cell_has_made_needless():

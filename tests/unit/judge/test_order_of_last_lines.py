@@ -18,5 +18,14 @@ def test_lines_that_a_busy_journal_took_late_do_not_hide_the_cause(tmp_path):
     assert quoted(tmp_path, (30.2, "denied"), *late, (30.3, "panic"))[-2:] == ["denied", "panic"]
 
 
+def test_the_journals_of_other_units_are_not_quoted_for_a_unit_that_has_one(tmp_path):
+    quoted(tmp_path, (1, "another unit's"))
+    (tmp_path / "cache.service.log").write_text("2027-01-04T21:09:00+0000 n1 cache[8]: its own\n")
+    (tmp_path / "silent.service.log").touch()
+    assert last_lines(tmp_path, ["cache.service"]) == ["its own"]
+    assert last_lines(tmp_path, ["silent.service"]) == []
+    assert last_lines(tmp_path, ["unknown.service"]) == ["its own", "another unit's"]
+
+
 def test_lines_from_after_the_clock_was_set_back_stay_last(tmp_path):
     assert quoted(tmp_path, (50, "running"), (10, "panic")) == ["running", "panic"]

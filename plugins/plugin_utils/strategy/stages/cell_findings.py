@@ -102,7 +102,8 @@ class CellFindings:
         if not causes or "" in causes or any(map(_has_cost, failed)):
             return False
         earlier = (found for found in self.findings if found.first.number < failed[0].number)
-        standing = (found for found in earlier if found.is_confirmed or is_open(found.first.plan))
+        of_cells = (found for found in earlier if found.first.trial.purpose != "measure")
+        standing = (found for found in of_cells if found.is_confirmed or is_open(found.first.plan))
         return causes <= {_named_cause(found.episode, found.kind) for found in standing}
 
     def _of_cell(self, runs: list[Episode]) -> Iterator[CellFinding]:
