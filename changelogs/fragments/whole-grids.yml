@@ -19,3 +19,4 @@ bugfixes:
   - Unbound on a twin's host also resolves outside names if it has no forwarder.
   - The log lines that a verdict quotes for a unit that stays down are that unit's. They could be those of another unit on its host.
   - The grid repeats a failed cell and tries its fix also if a measuring run has failed for the same cause.
+  - The trial of a container's restart policy no longer fails if the container is just exiting.

@@ -15,6 +15,8 @@ from ..diagnosis import Definition, Remedy
 
 POLICY = "always"
 """`unless-stopped` covers no crash of Docker, and no boot with Podman."""
+RETRIES = {"register": "updated", "until": "updated.rc == 0", "retries": 10, "delay": 1}
+"""Docker cannot update a container that is just exiting, as one in a crash loop often is."""
 
 
 def policy_words(remedy: Remedy) -> str:
@@ -42,7 +44,8 @@ def trial_tasks(remedy: Remedy) -> list[dict[str, Any]]:
     tasks: list[dict[str, Any]] = []
     for definition in remedy.definitions:
         command = {"argv": [engine, "update", f"--restart={POLICY}", definition.container]}
-        tasks.append({"name": "Change a restart policy", "become": True, "ansible.builtin.command": command})
+        task = {"name": "Change a restart policy", "become": True, "ansible.builtin.command": command}
+        tasks.append(task | RETRIES)
     if engine == PODMAN:
         enabled = {"name": STARTERS[PODMAN], "enabled": True}
         tasks.append({"name": "Start containers at boot", "become": True, "ansible.builtin.systemd": enabled})
