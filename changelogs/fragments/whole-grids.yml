@@ -20,3 +20,4 @@ bugfixes:
   - The log lines that a verdict quotes for a unit that stays down are that unit's. They could be those of another unit on its host.
   - The grid repeats a failed cell and tries its fix also if a measuring run has failed for the same cause.
   - The trial of a container's restart policy no longer fails if the container is just exiting.
+  - A reset that needs the playbooks first clears systemd's start limits. Its own tries could use them up, so that a fix was never tested.

@@ -14,6 +14,12 @@
   run_once: true # noqa: run-once[task]
   when: testbed_is_twin | default(false)
 
+# A reset has tried again and again to start what fails, so systemd would refuse the playbooks' start.
+- name: Clear the start limits of all units # noqa: command-instead-of-module
+  ansible.builtin.command: systemctl reset-failed
+  changed_when: true
+  when: testbed_is_twin | default(false) and testbed_is_repair | default(false)
+
 - name: Run the site's own playbooks
   foundation.testbed.twin_playbooks:
   run_once: true # noqa: run-once[task]
