@@ -15,7 +15,11 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems 
 
 PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
 DEFAULTS = {"scenario/workload.py": "register"}
-KEYS_OF_OTHER_TOOLS = {"molecule_lab/description.py": "registry", "remedies/tasks.py": "register"}
+KEYS_OF_OTHER_TOOLS = {
+    "molecule_lab/description.py": "registry",
+    "remedies/tasks.py": "register",
+    "remedies/container_tasks.py": "register",
+}
 # Here the name is a protocol: of the sql client, or of a store as the load.
 OF_THE_CLIENT = ("system/clients.py", "project/server_address.py", "project/trial.py")
 OF_THE_LOAD = (
