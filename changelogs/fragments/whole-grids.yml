@@ -22,3 +22,4 @@ bugfixes:
   - The trial of a container's restart policy no longer fails if the container is just exiting.
   - A reset that needs the playbooks first clears systemd's start limits. Its own tries could use them up, so that a fix was never tested.
   - The page of a grid is wider, so that a table's last column is not cut off. Its legend says what yellow means.
+  - Each playbook loads less than half as much of the testbed's code with its inventory, and so starts sooner.

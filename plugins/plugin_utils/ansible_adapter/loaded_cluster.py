@@ -25,11 +25,11 @@ from ..cluster.attached_terms import Terms
 from ..cluster.twin_hosts import TwinLab
 from ..cluster.view import cluster_view, loose_view
 from ..inputs.validation import InputError
-from ..plan.own_load import values_for_sender
 from ..system.client_values import URL_LOADS
 from ..system.filled_loads import UrlValues, fill_loads, optional_url_variables, url_variables
+from ..system.sent_load import values_for_sender
 from ..system.system_model import System
-from .url_values import is_up, values_of_hosts, values_of_twin
+from .url_values import values_of_hosts
 
 
 @dataclass(frozen=True)
@@ -66,8 +66,13 @@ class LoadedCluster:
     def sender_values(self, host: str, hostvars: Mapping[str, Any]) -> dict[str, str]:
         """Return the passwords and the hidden parts that variables put into the URLs of a host's loads."""
         loads = hostvars[host].get(URL_LOADS)
-        if not loads or (self.twin and not is_up(self.twin, hostvars)):
+        if not loads:
             return {}
+        if self.twin:
+            from .twin_url_values import is_up  # slow import, only needed here
+
+            if not is_up(self.twin, hostvars):
+                return {}
         values: dict[str, str] = {}
         # `view` reports a mistake before any load is sent. It must not keep a host from being healed.
         with contextlib.suppress(InputError):
@@ -83,6 +88,8 @@ class LoadedCluster:
         if not names:
             return None
         if self.twin:
+            from .twin_url_values import values_of_twin  # slow import, only needed here
+
             return values_of_twin(names, optional_url_variables(self.systems.values()), self.twin, hostvars)
         if self.attached:
             return self.attached.url_values

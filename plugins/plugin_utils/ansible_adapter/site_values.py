@@ -16,9 +16,6 @@ from ..inputs.secrets import hide_everywhere
 from ..inputs.validation import InputError
 from ..system.client_values import SITE_VALUES, hide_client_values, missing_names, require_client_values
 from ..system.passwords import VARIABLE
-from ..twin.inputs import stored
-from ..twin.secrets import known_secrets
-from ..twin.site_values import forget_outdated, look_up_values
 from .loaded_cluster import loaded_cluster
 
 
@@ -42,6 +39,9 @@ def hide_secrets(task_vars: Mapping[str, Any]) -> None:
         VALUES.update(loaded_cluster().sender_values(host, task_vars["hostvars"]))
     twin = loaded_cluster().twin
     if twin and "testbed_state_dir" in task_vars:
+        from ..twin.inputs import stored  # slow imports, only needed here
+        from ..twin.secrets import known_secrets
+
         inputs = stored(LabPaths(Path(task_vars["testbed_state_dir"]), twin.original_id).secrets)
         if inputs:
             given = twin.site.twin.stand_ins.given_secrets or {}
@@ -49,6 +49,8 @@ def hide_secrets(task_vars: Mapping[str, Any]) -> None:
 
 
 def _refresh(path: Path, twin: TwinLab, task_vars: Mapping[str, Any]) -> None:
+    from ..twin.site_values import forget_outdated, look_up_values  # slow import, only needed here
+
     forget_outdated(path, twin)
     names = [name for name in missing_names(task_vars) if VARIABLE.fullmatch(name)]
     if names and not path.parent.exists():

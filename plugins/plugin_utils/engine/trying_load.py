@@ -12,8 +12,8 @@ from typing import Any
 from ...module_utils.checks.command_load import PERIOD_S
 from ...module_utils.cluster_view import ClusterView
 from ..inputs.printable import printable
-from ..plan.own_load import what_is_sent
 from ..plan.promises import load_hosts, promises_of
+from ..system.sent_load import what_is_sent
 from .answers import problem_of
 from .hosts import Hosts
 

@@ -27,11 +27,11 @@ from ..records.plan_faults import PlannedState
 from ..records.plan_load import PlannedLoad
 from ..scenario.promises import AbortCondition, SteadyState, threshold
 from ..system.monitoring import missing_metrics
+from ..system.sent_load import what_is_sent
 from ..system.system_options import role_variables, wrong_options
 from .attached_limits import plan_problems
 from .client_options import wrong_client_options
 from .compiler import plan_text
-from .own_load import what_is_sent
 from .playbooks import undeclared_playbooks
 from .promises import load_hosts, naming_problems, planned_checks, promises_of
 from .rehearsals import undeclared_rehearsals

@@ -15,12 +15,12 @@ from functools import cached_property
 from ..cluster.inventory_names import usable_groups
 from ..cluster.twin_hosts import TwinLab
 from ..inputs.printable import printable
+from ..inputs.yaml_text import flow_list, scalar
 from .inventory import SiteInventory
 from .logins import names_of
 from .survey import addresses
 from .survey.hosts import describe_hosts
 from .survey.obstacles import few
-from .survey.writing import flow_list, scalar
 
 MAX_SENTENCES = 5
 _WORD = re.compile(r"\w[\w.-]*\w")

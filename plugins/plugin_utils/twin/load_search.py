@@ -15,10 +15,10 @@ from ...module_utils.cluster_view import ClusterView
 from ..engine.hosts import Hosts
 from ..engine.looking import Cartographer
 from ..engine.trying_load import LoadTry
-from ..plan.own_load import what_is_sent
 from ..records.site_map import SiteMap
 from ..site_map.building import Addresses
 from ..system.own_load import OwnLoad
+from ..system.sent_load import what_is_sent
 from .contains_search import find_contains
 from .load_proposal import (
     MAX_ALTERNATIVES,

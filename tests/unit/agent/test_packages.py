@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import ast
 import re
+import subprocess
+import sys
 from functools import cache
 from graphlib import TopologicalSorter
 from pathlib import Path
@@ -84,3 +86,11 @@ def test_the_agent_contains_no_check_so_editing_one_needs_no_deployment():
     files = agent_files({})
     assert [name for name, text in files.items() if b"JudgedCheck" in text] == []
     assert any(name.endswith("mabeam/workloads/_rules.py") for name in files)
+
+
+def test_the_inventory_plugin_loads_neither_the_judge_nor_the_seal():
+    """Ansible compiles a collection's code anew in each process, and each loads the inventory."""
+    code = f"import sys, {COLLECTION}plugins.inventory.cluster; print(*sys.modules)"
+    loaded = subprocess.check_output([sys.executable, "-c", code], text=True).split()
+    assert f"{COLLECTION}plugins.plugin_utils.cluster.description" in loaded
+    assert [name for name in loaded if name.endswith(("numpy", ".judge", ".twin.seal"))] == []

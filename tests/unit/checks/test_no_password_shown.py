@@ -16,9 +16,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
     InputError,
     parse_model,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.own_load import what_is_sent
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.own_load import OwnLoad
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.promises import LoadAndPromises
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.sent_load import what_is_sent
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.system_warnings import url_warnings
 from pydantic import ValidationError
 

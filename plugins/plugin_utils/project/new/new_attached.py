@@ -21,12 +21,13 @@ from ...cluster.description import parse_cluster
 from ...cluster.inventory_names import group_warnings, host_name_problem
 from ...cluster.twin import Repository
 from ...inputs.validation import InputError
+from ...inputs.yaml_text import flow_list, scalar
 from ...twin.inventory import read_inventory
 from ...twin.load_proposal import MAX_ALTERNATIVES, http_load
 from ...twin.survey.asking import roles_path
 from ...twin.survey.files import Files
 from ...twin.survey.request import TwinRequest, extra_variables, inventory_paths, program_path, project_folder
-from ...twin.survey.writing import flow_list, load_line, scalar
+from ...twin.survey.writing import load_line
 from ...twin.units_key import managed_lines
 from ...users_ansible.installation import AnsibleFailed, find_ansible
 from ..location import CLUSTERS

@@ -4,14 +4,14 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 import yaml
 
 from ....module_utils.words import printable
 from ...cluster.inventory_names import usable_groups
+from ...inputs.yaml_text import flow_list, scalar
 from ...system.url_request import URL_ALONE
 from ..load_proposal import http_load
 from ..open_line import OPEN_LOAD, OPEN_UNITS
@@ -69,7 +69,6 @@ conditions: # FILL IN: your faults; docs/reference/faults.md lists them
 success_criteria:
   recovery_time: 10s
 """
-_PLAIN = re.compile(r"[\w/.@=-][\w/.@=+-]*", re.ASCII)
 
 
 def cluster_text(name: str, testbed_id: str, how_to_run: Mapping[str, Any], proposal: Proposal) -> str:
@@ -108,20 +107,6 @@ def load_line(load: str) -> str:
 def scenario_text(name: str, proposal: Proposal) -> str:
     """Return a scenario that kills the services of one host."""
     return SCENARIO.format(name=name, system=scalar(name), victim=scalar(proposal.victim))
-
-
-def scalar(value: object) -> str:
-    """Return a text as YAML that stays the same text, also inside brackets."""
-    text = str(value)
-    is_plain = _PLAIN.fullmatch(text) and text[0] not in "@=" and text not in ("-", "---", "...")
-    if is_plain and yaml.resolver.Resolver().resolve(yaml.ScalarNode, text, (True, False)).endswith(":str"):  # type: ignore[no-untyped-call]
-        return text
-    return yaml.safe_dump(text, default_style='"', width=10**6, allow_unicode=True).rstrip("\n")
-
-
-def flow_list(values: Iterable[object]) -> str:
-    """Return texts as a YAML list on one line."""
-    return f"[{', '.join(map(scalar, values))}]"
 
 
 def _twin_lines(how_to_run: Mapping[str, Any], proposal: Proposal) -> Iterator[str]:
