@@ -16,6 +16,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter
     LoadedCluster,
     hand_over,
 )
+from ansible_collections.foundation.testbed.tests.support.python_path import ROOT, python_path
 from hypothesis import HealthCheck, settings
 
 COMMON = settings(
@@ -28,6 +29,11 @@ settings.load_profile(os.environ.get("HYPOTHESIS_PROFILE", "quick"))
 
 # A pipeline sets this for its stages. It would hide the ansible.cfg of a test's own project.
 os.environ.pop("ANSIBLE_CONFIG", None)
+
+
+def pytest_configure(config):
+    if config.getoption("markexpr") == "not slow":
+        os.environ.update(python_path(ROOT / "tests/support/startup"))
 
 
 @pytest.hookimpl(wrapper=True)

@@ -11,13 +11,14 @@ import sys
 
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
-from support import PLAYBOOK_TIMEOUT_S, ROOT, left_on_machine, traces_on_machine
+from ansible_collections.foundation.testbed.tests.support.python_path import python_path
+from support import PLAYBOOK_TIMEOUT_S, left_on_machine, traces_on_machine
 
 
 def call(folder, *arguments, status=0, timeout_s=PLAYBOOK_TIMEOUT_S):
     done = subprocess.run(
         [sys.executable, "-m", command.__name__, *arguments],
-        cwd=folder, env={**os.environ, "PYTHONPATH": str(ROOT / ".collections")}, text=True, check=False,
+        cwd=folder, env=os.environ | python_path(), text=True, check=False,
         stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
         timeout=timeout_s,
     )  # fmt: skip

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 import os
 import termios
-from pathlib import Path
 
 import pexpect
+from ansible_collections.foundation.testbed.tests.support.python_path import python_path
 
 QUESTION = "Type yes to go on:"
 
@@ -16,7 +16,7 @@ QUESTION = "Type yes to go on:"
 def answer_at_terminal(command, keys):
     """Return the exit status and the output of a command whose question is answered with some keys."""
     own = {name: value for name, value in os.environ.items() if name != "CI"}
-    own["PYTHONPATH"] = str(Path(__file__).resolve().parents[2] / ".collections")
+    own |= python_path()
     child = pexpect.spawn(
         command[0], command[1:], env=own, timeout=600, encoding="utf-8", dimensions=(50, 500)
     )

@@ -19,6 +19,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.foundation.testbed.plugins.inventory.cluster import InventoryModule
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.folder import holds_keys
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command, node_access, settings
+from ansible_collections.foundation.testbed.tests.support.python_path import python_path
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -52,7 +53,7 @@ def write(folder, files):
 
 
 def start(*line, **variables):
-    environment = os.environ | {"PYTHONPATH": str(ROOT / ".collections"), **variables}
+    environment = os.environ | python_path() | variables
     return subprocess.run(line, env=environment, capture_output=True, text=True, check=False, timeout=600)
 
 

@@ -15,6 +15,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import wait_until
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
+from ansible_collections.foundation.testbed.tests.support.python_path import python_path
 
 ROOT = Path(__file__).resolve().parents[3]
 HISTORY = "{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write, :value 1}\n"
@@ -45,7 +46,7 @@ def test_a_command_whose_output_is_closed_finishes_its_work(tmp_path, arguments,
     os.close(reader)
     done = subprocess.run(
         [sys.executable, "-m", command.__name__, *arguments],
-        cwd=tmp_path, env={**os.environ, "PYTHONPATH": str(ROOT / ".collections"), "PYTHONUNBUFFERED": "1"},
+        cwd=tmp_path, env=os.environ | python_path() | {"PYTHONUNBUFFERED": "1"},
         stdin=subprocess.DEVNULL, stdout=writer, stderr=subprocess.PIPE, text=True, check=False, timeout=120,
     )  # fmt: skip
     os.close(writer)

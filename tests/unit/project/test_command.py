@@ -18,6 +18,7 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command, node_access
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.commands import options
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.settings import PLUGIN, SETTINGS
+from ansible_collections.foundation.testbed.tests.support.python_path import python_path
 from click.testing import CliRunner
 from hatchling.builders.wheel import WheelBuilder
 
@@ -159,7 +160,7 @@ def test_check_and_try_start_no_playbook(project, line, status, words):
     program = f"import os; os.execvpe = None; import {command.__name__} as command; command.main()"
     done = subprocess.run(
         [sys.executable, "-c", program, *line.split()],
-        env=os.environ | {"PYTHONPATH": str(ROOT / ".collections")},
+        env=os.environ | python_path(),
         capture_output=True, text=True, check=False,
     )  # fmt: skip
     assert done.returncode == status and words in done.stdout + done.stderr, done.stdout + done.stderr

@@ -27,9 +27,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.project.doctor.
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.doctor.host_answer import read_answer
 from ansible_collections.foundation.testbed.tests.support.json_values import JSON
+from ansible_collections.foundation.testbed.tests.support.python_path import python_path
 from hypothesis import given
 
-ROOT = Path(__file__).parents[3]
 OF_A_LAB = "e2fsprogs iproute2 mmdebstrap systemd-container"
 COMPOSE = {"compose": {"files": "compose.yaml"}}
 
@@ -135,7 +135,7 @@ def test_the_command_reports_a_mistake_in_the_project_and_writes_no_file(project
     before = set(project.rglob("*"))
     done = subprocess.run(
         [sys.executable, "-m", command.__name__, "doctor"],
-        env=os.environ | {"PYTHONPATH": str(ROOT / ".collections")},
+        env=os.environ | python_path(),
         stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False,
     )  # fmt: skip
     assert done.returncode == 12 and words in done.stdout, done.stdout + done.stderr

@@ -7,11 +7,11 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
-from pathlib import Path
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.ownership import hand_over
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
+from ansible_collections.foundation.testbed.tests.support.python_path import python_path
 
 USER = 4711
 
@@ -66,7 +66,7 @@ def test_a_new_project_belongs_to_the_owner_of_its_folder(tmp_path):
     owner = USER if os.geteuid() == 0 else os.geteuid()
     os.chown(tmp_path, owner, -1)
     new = [sys.executable, "-m", command.__name__, "new", "acme"]
-    environment = {**os.environ, "PYTHONPATH": str(Path(__file__).resolve().parents[3] / ".collections")}
+    environment = os.environ | python_path()
     subprocess.run(
         new, cwd=tmp_path, env=environment, check=True, stdin=subprocess.DEVNULL, capture_output=True
     )

@@ -22,9 +22,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Results
+from ansible_collections.foundation.testbed.tests.support.python_path import python_path
 from ansible_collections.foundation.testbed.tests.support.stored_campaigns import is_part, unpack
 
-COLLECTIONS = Path(__file__).parents[3] / ".collections"
 ARCHIVES = Path(__file__).with_name("twins")
 CAMPAIGNS = {"0.22.1": 2, "0.28.4": 1, "0.31.0": 1}
 RUNS = {"0.22.1": 4, "0.28.4": 5, "0.31.0": 4}
@@ -45,7 +45,7 @@ def check(site, *arguments):
     done = subprocess.run(
         [sys.executable, "-m", command.__name__, *arguments, "--check"],
         cwd=site,
-        env={**os.environ, "PYTHONPATH": str(COLLECTIONS)},
+        env=os.environ | python_path(),
         stdin=subprocess.DEVNULL,
         capture_output=True,
         text=True,

@@ -26,6 +26,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.i
     AnsibleFailed,
 )
 from ansible_collections.foundation.testbed.tests.support.editors import assert_fits_linked_schemas
+from ansible_collections.foundation.testbed.tests.support.python_path import python_path
 from click.testing import CliRunner
 
 EXAMPLE = Path(__file__).parents[3] / "examples/site"
@@ -54,7 +55,7 @@ def test_the_example_gets_three_new_files_with_their_schemas_and_no_warning(site
     before = contents(site)
     line = [sys.executable, "-m", command.__name__, "new", "site", "--inventory", "inventories/staging/"]
     line += ["--playbook", "./site.yml", "-e", "a=b c=d", "--", "--tags", "all"]
-    environment = {**os.environ, "PYTHONPATH": str(EXAMPLE.parents[1] / ".collections")}
+    environment = os.environ | python_path()
     done = subprocess.run(line, capture_output=True, text=True, check=False, env=environment)
     assert (done.returncode, done.stderr) == (0, "") and "warning" not in done.stdout
     written = dict(contents(site).items() - before.items())

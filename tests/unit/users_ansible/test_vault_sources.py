@@ -21,6 +21,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.v
     VaultSource,
     unlock,
 )
+from ansible_collections.foundation.testbed.tests.support.python_path import python_path
 
 COLLECTIONS = Path(__file__).parents[3] / ".collections"
 UNLOCKING = f"""
@@ -90,7 +91,7 @@ def environment(tmp_path):
     play = {"hosts": "localhost", "gather_facts": False, "tasks": [{"unlock": {}}]}
     (tmp_path / "unlock.yml").write_text(json.dumps([play]))
     own = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
-    return own | {"PYTHONPATH": str(COLLECTIONS), "ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS)}
+    return own | python_path() | {"ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS)}
 
 
 def answer(command, folder, environment, keys):
