@@ -156,6 +156,7 @@ def test_a_part_that_may_only_be_slow_is_left_to_the_cell_and_the_resets():
     assert grid.summary.verdict == "pass"
 
 
+@pytest.mark.slow
 def test_a_site_that_cannot_boot_first_gets_the_cells_that_need_no_reset_and_is_told_the_cost():
     grid = grid_of(always(down("web/nginx")), only=[], labs=1)
     plans = [plan_words(job.about.plan, grid.space) for job in grid.jobs if not job.only_boots]

@@ -42,6 +42,7 @@ def replacing(host, cluster):
     return Plan.model_validate(compile_plan("own", Scenario.model_validate(scenario), cluster))
 
 
+@pytest.mark.slow
 def test_a_file_without_the_key_has_such_a_cell_only_on_request_and_is_told_so():
     assert rehearsed(space_of()) == []
     assert rehearsed(space_of(only=["scheduled jobs"])) == ["all hosts scheduled jobs"]
@@ -67,6 +68,7 @@ def test_a_search_rehearses_nothing():
     assert rehearsed(build_space(read_subject("own", cluster, None), cluster)) == []
 
 
+@pytest.mark.slow
 def test_hosts_are_replaced_last_and_one_without_a_restore_gets_one_line():
     grid = Simulation(space_of(site(rehearse=True)), labs=1)
     assert grid.jobs[-2:] == grid.runs("replaced")

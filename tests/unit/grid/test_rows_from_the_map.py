@@ -45,6 +45,7 @@ def rows(grid, table):
     return list(next(own for own in grid_tables.tables(grid.summary.grid) if own.head == table).rows)
 
 
+@pytest.mark.slow
 def test_hosts_that_differ_get_rows_of_their_own_and_the_active_ones_go_first():
     grid = grid_on(DEEP)
     assert rows(grid, "unit") == [
@@ -61,6 +62,7 @@ def test_hosts_that_differ_get_rows_of_their_own_and_the_active_ones_go_first():
     assert "<svg" in publish.page(grid.summary, grid.folder)
 
 
+@pytest.mark.slow
 def test_every_plan_compiles_and_is_read_back_from_its_line():
     children = [listener("web1/nginx/server", "81", parent="nginx")]
     grid = grid_on([*DEEP, REPLICA], children)

@@ -356,6 +356,7 @@ def test_a_first_reset_that_fails_is_repeated_even_if_no_cell_needs_one():
     assert grid.cell("all hosts", "cold start").state == CellState.FAILED
 
 
+@pytest.mark.slow
 def test_the_playbooks_lead_the_cells_that_are_not_urgent():
     jobs = Simulation(space_of(), labs=1).jobs
     first = next(place for place, job in enumerate(jobs) if job.runs_playbooks)

@@ -25,6 +25,7 @@ from hatchling.builders.wheel import WheelBuilder
 ROOT = Path(__file__).parents[3]
 
 
+@pytest.mark.slow
 def test_the_wheel_alone_goes_from_an_empty_folder_to_a_plan(project, tmp_path_factory):
     site = tmp_path_factory.mktemp("site")
     (wheel,) = WheelBuilder(str(ROOT)).build(directory=str(site), versions=["standard"])
@@ -166,6 +167,7 @@ def test_check_and_try_start_no_playbook(project, line, status, words):
     assert done.returncode == status and words in done.stdout + done.stderr, done.stdout + done.stderr
 
 
+@pytest.mark.slow
 def test_the_shell_completes_the_names_of_nodes(project):
     typed = {"_TESTBED_COMPLETE": "bash_complete", "COMP_WORDS": "testbed ssh obs", "COMP_CWORD": "2"}
     assert CliRunner().invoke(command.testbed, env=typed).output == "plain,observer1\n"

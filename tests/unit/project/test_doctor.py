@@ -125,6 +125,7 @@ def test_whatever_a_host_answers_is_a_problem_that_stays_on_its_lines(value):
         assert all(line.isprintable() and len(line) < 600 for line in report_lines([examination], True))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("node_count", "words"), [(2, "given 'oci:gone'"), ("many", "node_count: given 'many'")]
 )

@@ -52,6 +52,7 @@ def plans():
     return [draw_plan(SPACE, seed) for seed in range(120)]
 
 
+@pytest.mark.slow
 def test_a_named_system_gets_each_of_its_workloads_with_its_promise(plans):
     sent = {(load["workload"], load.get("promise")) for plan in plans for load in compiled(plan)["load"]}
     others = set(CLUSTER.workloads["etcd"]) - {"set", "lock"}

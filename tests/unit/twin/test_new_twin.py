@@ -144,6 +144,7 @@ def test_a_vault_without_its_password_names_the_option(site):
         new(inventories=["staging"])
 
 
+@pytest.mark.slow
 def test_a_folder_named_vault_brings_no_advice_on_passwords(site, monkeypatch):
     failure = AnsibleFailed("ansible-inventory", site / "vault-cluster", ["ERROR! No inventory was parsed"])
 

@@ -41,7 +41,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.o
 from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.output import never
 from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.vault import VaultPassword
 
-SEEDS = [0, 1, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(2, 8))]
+SEEDS = [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, 8))]
 PASSWORD = "vault-4711"
 SETTINGS = "[defaults]\nforks = 1\nvault_password_file = pass.txt\n"
 HOSTS = ["n3", "n1", "10.0.0.77", "n2", "db.example.com", "n10"]
@@ -327,6 +327,7 @@ def test_the_inputs_that_release_0_27_has_stored_still_deploy(repository):
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "words"),
     [
@@ -418,6 +419,7 @@ def test_the_labs_key_has_its_public_half_beside_it_in_the_seal(tmp_path):
     assert seal.read_file(replaced[f"{paths.ssh}/id_ed25519.pub"]) == "public"
 
 
+@pytest.mark.slow
 def test_a_folder_without_hosts_is_only_a_warning_as_at_home(repository):
     files = {"common/group_vars/all.yml": "colour: red", "inv/hosts": "web1", "inv/files/.gitkeep": ""}
     write(repository.folder, {**files, "site.yml": playbook_showing("colour")})
