@@ -21,11 +21,13 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules imp
     named_checks,
     outages,
     recovery_step,
+    single_points,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import apply_rule
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.waiting import waiting_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.columns import Columns
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage import Holding
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan_site import PlannedServingAgain
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.playbook_runs import PlaybookRun
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import (
     FaultEvidence,
@@ -34,6 +36,11 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.sightings import Seen
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.site_map import (
+    Return,
+    RunMaps,
+    SiteMap,
+)
 from ansible_collections.foundation.testbed.tests.support.applications import application, plan_for
 from ansible_collections.foundation.testbed.tests.support.machine_load import (
     FULL,
@@ -258,3 +265,29 @@ def test_a_check_that_stays_violated_is_excused_only_by_severe_waiting_after_the
     same = {"name": "issued", "rule": "eventually", "node": NODE, "phase": "after", "result": "found"}
     evidence.records.sightings = [Seen(**same, size=1, t_s=at_s) for at_s in (30, 40, 50, 60, 70)]
     assert verdict(named_checks, evidence) == expected
+
+
+@pytest.mark.parametrize(
+    ("returned", "waiting", "expected", "is_excused"),
+    [
+        (Return(missing_s=22, whole_s=22.5), waits(0.05), "pass", False),
+        (Return(missing_s=24.8, whole_s=25.3), waits(0.05), "unknown", False),
+        (None, waits(0.05), "unknown", False),
+        (Return(missing_s=28, whole_s=28.5), waits(0.05), "fail", False),
+        (Return(missing_s=28, whole_s=28.5), waits(0.95, 0, 19), "fail", False),
+        (Return(missing_s=28, whole_s=28.5), waits(0.6), "unknown", True),
+        (Return(missing_s=29), waits(0.05), "fail", False),
+    ],
+    ids=["in time", "too close", "not watched", "late", "starved earlier", "starved meanwhile", "never back"],
+)
+def test_a_single_point_must_serve_again_in_time_unless_waiting_explains_its_delay(
+    returned, waiting, expected, is_excused
+):
+    evidence = run(waiting, down=[(4, 20)])
+    promise = PlannedServingAgain(fault="hit", nodes=[NODE], within_s=5)
+    evidence.plan = evidence.plan.model_copy(update={"serving_again": promise})
+    evidence.records = replace(
+        evidence.records, maps=RunMaps(baseline=SiteMap(), before=SiteMap(), returned=returned)
+    )
+    (judgement,) = apply_rule(single_points, evidence)
+    assert (judgement.verdict, bool(judgement.excuse)) == (expected, is_excused)
