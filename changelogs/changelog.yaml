@@ -2275,10 +2275,53 @@ releases:
         - '``testbed up`` says if a host with a failed unit has run out of memory.'
         - '``testbed up`` waits up to 20 s for a first page, and prefers a page on
           port 80 or 443 to a store that reaches no more tiers.'
-      release_summary: A twin runs containers on its hosts, and rehearses its jobs, its
-        certificates and the loss of a host.
+      release_summary: A twin runs containers on its hosts, and rehearses its jobs,
+        its certificates and the loss of a host.
     fragments:
       - containers.yml
       - real-projects.yml
       - rehearsals.yml
     release_date: '2027-01-04'
+  0.33.0:
+    changes:
+      bugfixes:
+        - A finding on requests that still fail explains the last outage, not an earlier
+          and longer one. It names two holders of the floating address as the cause,
+          if they had it throughout.
+        - A reboot waits for a unit that systemd kills only after 90 s; it gave up
+          after 30 s. The grid repeats such a reboot for long enough also on a single
+          point of failure, where the cell stayed inconclusive. If the host then serves
+          too late, the finding names the unit that was slow to stop.
+        - A reset that needs the playbooks first clears systemd's start limits. Its
+          own tries could use them up, so that a fix was never tested.
+        - A service with a socket, such as Docker, runs again after a fault at whose
+          end it was still stopping. It stayed down, which gave a false finding.
+        - Each playbook loads less than half as much of the testbed's code with its
+          inventory, and so starts sooner.
+        - The copies of a twin's host are spread over the machine's processors. On
+          two cores, all copies of a site with one host ran on the same core.
+        - The grid repeats a failed cell and tries its fix also if a measuring run
+          has failed for the same cause.
+        - The grid's cell ``stopped`` uses that action, and so does ``systemctl stop``
+          in an experiment of the Chaos Toolkit. Both sent SIGTERM to all processes
+          of the unit, which broke the orderly shutdown of a service such as Pacemaker.
+        - The grid's cell ``unchanged`` runs the playbooks twice, and now gives each
+          run the whole time limit.
+        - The last lines of a server that stays down are in the order of their times.
+          On a busy machine, earlier lines could hide the cause.
+        - The log lines that a verdict quotes for a unit that stays down are that
+          unit's. They could be those of another unit on its host.
+        - The page of a grid is wider, so that a table's last column is not cut off.
+          Its legend says what yellow means.
+        - The trial of a container's restart policy no longer fails if the container
+          is just exiting.
+        - Unbound on a twin's host also resolves outside names if it has no forwarder.
+        - '``testbed new`` no longer proposes ``runs_containers`` only because a handler
+          could restart Docker.'
+      minor_changes:
+        - The fault ``process`` has the action ``stop``, which is ``systemctl stop``
+          and keeps the service down until the end.
+      release_summary: Corrections from the whole grids of nine public projects.
+    fragments:
+      - whole-grids.yml
+    release_date: '2027-01-05'
