@@ -32,6 +32,7 @@ os.environ.pop("ANSIBLE_CONFIG", None)
 
 
 def pytest_configure(config):
+    """Let Ansible cache bytecode in the quick tests; see support/startup/sitecustomize.py."""
     if config.getoption("markexpr") == "not slow":
         os.environ.update(python_path(ROOT / "tests/support/startup"))
 

@@ -69,7 +69,7 @@ class LoadedCluster:
         if not loads:
             return {}
         if self.twin:
-            from .twin_url_values import is_up  # slow import, only needed here
+            from .twin_url_values import is_up  # slow import, only for a twin
 
             if not is_up(self.twin, hostvars):
                 return {}
@@ -88,7 +88,7 @@ class LoadedCluster:
         if not names:
             return None
         if self.twin:
-            from .twin_url_values import values_of_twin  # slow import, only needed here
+            from .twin_url_values import values_of_twin  # slow import, only for a twin
 
             return values_of_twin(names, optional_url_variables(self.systems.values()), self.twin, hostvars)
         if self.attached:

@@ -39,7 +39,7 @@ def hide_secrets(task_vars: Mapping[str, Any]) -> None:
         VALUES.update(loaded_cluster().sender_values(host, task_vars["hostvars"]))
     twin = loaded_cluster().twin
     if twin and "testbed_state_dir" in task_vars:
-        from ..twin.inputs import stored  # slow imports, only needed here
+        from ..twin.inputs import stored  # slow imports, only for a twin
         from ..twin.secrets import known_secrets
 
         inputs = stored(LabPaths(Path(task_vars["testbed_state_dir"]), twin.original_id).secrets)
@@ -49,7 +49,7 @@ def hide_secrets(task_vars: Mapping[str, Any]) -> None:
 
 
 def _refresh(path: Path, twin: TwinLab, task_vars: Mapping[str, Any]) -> None:
-    from ..twin.site_values import forget_outdated, look_up_values  # slow import, only needed here
+    from ..twin.site_values import forget_outdated, look_up_values  # slow import, only for a twin
 
     forget_outdated(path, twin)
     names = [name for name in missing_names(task_vars) if VARIABLE.fullmatch(name)]
