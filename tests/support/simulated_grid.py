@@ -30,7 +30,7 @@ def space_of(cluster=None, only=()):
 
 
 def plan_of(job):
-    return job.about.failing.plan if job.remedy else job.about.plan
+    return job.about.failing.plan if job.remedies else job.about.plan
 
 
 class Simulation:
@@ -76,7 +76,7 @@ class Simulation:
             job = self.ends_next(running)
             running.remove(job)
             self.jobs.append(job)
-            assert in_copies == bool(job.remedy)
+            assert in_copies == bool(job.remedies)
             work.record(job, self.outcome(job), None)
 
     def outcome(self, job):

@@ -7,12 +7,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from ...module_utils.words import counted, listed
 from ..diagnosis.diagnosis import Diagnosis, Remedy, TriedFix
 from ..diagnosis.remedies.packages import review_by_name
-from ..diagnosis.remedies.tasks import file_name, remedy_words, warnings_of
+from ..diagnosis.remedies.tasks import file_name, remedies_words, remedy_words, warnings_of
 from ..manual import MISTAKES_GUIDE
 from ..records.judgement import COLD_START, NOT_RESTARTED
-from .summary import Certificate
+from .summary import Certificate, Part
 
 FIXES = "fixes"
 """The folder of a grid that has the tasks of the remedies which have passed."""
@@ -46,29 +47,36 @@ def problem_title(finding: Certificate) -> str:
     return finding.title
 
 
-def safe_remedy(finding: Certificate) -> Remedy | None:
-    """Return the remedy of a finding, unless an earlier release has stored one that is unsafe."""
-    return review_by_name(finding.diagnosis).remedy if finding.diagnosis else None
+def safe_remedy(part: Part) -> Remedy | None:
+    """Return the remedy of a finding's part, unless an earlier release has stored one that is unsafe."""
+    return review_by_name(part.diagnosis).remedy
 
 
-def offered_remedy(finding: Certificate) -> Remedy | None:
-    """Return the remedy of a finding if its cell has passed with that."""
-    has_held = finding.fix is not None and finding.fix.has_held
-    return safe_remedy(finding) if has_held else None
+def offered_remedies(finding: Certificate) -> list[Remedy]:
+    """Return the remedies of a finding if a cell has passed with them, except those that have not helped."""
+    if not _passed_trials(finding):
+        return []
+    parts = (part for part in finding.parts if not (part.fix and part.fix.has_broken))
+    return list(filter(None, map(safe_remedy, parts)))
+
+
+def _passed_trials(finding: Certificate) -> list[TriedFix]:
+    return [part.fix for part in finding.parts if part.fix and part.fix.has_held and safe_remedy(part)]
 
 
 def diagnosis_rows(finding: Certificate, folder: str) -> Iterator[Row]:
     """Yield the rows of a finding that has a diagnosis; `folder` is the campaign's."""
     if finding.diagnosis is None:
         return
-    diagnosis = review_by_name(finding.diagnosis)
-    yield from explaining_rows(diagnosis)
-    if finding.fix and diagnosis.remedy:
-        yield from _fix_rows(finding.fix, diagnosis.remedy, folder)
-    if diagnosis.objection:
-        yield "no fix", diagnosis.objection
-    if diagnosis.topic and not offered_remedy(finding):
-        yield "fixes", f"{MISTAKES_GUIDE}#{diagnosis.topic.value}"
+    yield from explaining_rows(finding.diagnosis)
+    remedies = offered_remedies(finding)
+    if remedies:
+        yield from _fix_rows(finding, remedies, folder)
+    reasons = filter(None, map(_why_no_fix, finding.parts))
+    yield from _labelled("no fix", list(dict.fromkeys(reasons)))
+    yield from _accepting_rows(finding)
+    if finding.diagnosis.topic and not remedies:
+        yield "fixes", f"{MISTAKES_GUIDE}#{finding.diagnosis.topic.value}"
 
 
 def explaining_rows(diagnosis: Diagnosis) -> Iterator[Row]:
@@ -79,19 +87,47 @@ def explaining_rows(diagnosis: Diagnosis) -> Iterator[Row]:
     yield from _labelled("where", diagnosis.where)
 
 
-def _fix_rows(fix: TriedFix, remedy: Remedy, folder: str) -> Iterator[Row]:
-    if fix.has_held:
-        parts = "lines" if remedy.definitions else "tasks"
-        yield "fix", f"{remedy_words(remedy)}. The {parts} are in {folder}/{FIXES}/{file_name(remedy)}"
-        yield (
-            "",
-            f"With them, {fix.cell} passed twice in a copy ({fix.text}). No other cell was tried with them.",
+def _fix_rows(finding: Certificate, remedies: Sequence[Remedy], folder: str) -> Iterator[Row]:
+    content = "lines" if all(remedy.definitions for remedy in remedies) else "tasks"
+    yield "fix", f"{remedies_words(remedies)}. The {content} are in {folder}/{FIXES}/{file_name(*remedies)}"
+    passed = _passed_trials(finding)
+    result = f"{passed[0].cell} passed twice in a copy ({passed[0].text})"
+    if len(passed) > 1:
+        result = (
+            f"{counted(len(passed), 'cell')} passed twice in a copy: {listed([fix.cell for fix in passed])}"
         )
-        yield from _labelled("warning", warnings_of(remedy))
-    elif fix.has_broken:
-        yield "no fix", f"The usual fix does not help: {remedy_words(remedy)}. In a copy: {fix.text}."
-    else:
-        yield "no fix", f"The usual fix could not be tested: {fix.obstacle.removesuffix('.')}."
+    are_all_named = not any(part.fix and part.fix.has_broken for part in finding.parts)
+    yield "", f"With them, {result}.{' No other cell was tried with them.' if are_all_named else ''}"
+    warnings = (warning for remedy in remedies for warning in warnings_of(remedy))
+    yield from _labelled("warning", list(dict.fromkeys(warnings)))
+
+
+def _why_no_fix(part: Part) -> str:
+    """Return why the usual remedy of a part is not offered; empty if it is, or if it has not been tried."""
+    diagnosis = review_by_name(part.diagnosis)
+    if diagnosis.remedy is None or part.fix is None or part.fix.has_held:
+        return diagnosis.objection
+    if part.fix.has_broken:
+        return f"The usual fix does not help: {remedy_words(diagnosis.remedy)}. In a copy: {part.fix.text}."
+    return f"The usual fix could not be tested: {part.fix.obstacle.removesuffix('.')}."
+
+
+def _accepting_rows(finding: Certificate) -> Iterator[Row]:
+    """Yield the line that accepts the units whose packages want no restarts; of others, one is an example."""
+    units = (part.diagnosis.unrestarted for part in finding.parts)
+    names = [name for unit in units if unit and unit.was_crashed for name in _in_each_tier(unit.name)]
+    if not names:
+        return
+    is_on_purpose = finding.diagnosis is not None and bool(finding.diagnosis.objection)
+    entries = ", ".join(f"{name}: REASON" for name in (names if is_on_purpose else names[:1]))
+    advice = "To accept that" if is_on_purpose else "If a unit is meant to stay down"
+    yield "accept", f"{advice}, add to system.yml: `may_stay_down: {{{entries}}}`"
+
+
+def _in_each_tier(group: str) -> list[str]:
+    """Return TIER/UNIT for each tier of a group such as `lb+web/nginx`; a Compose service has no tier."""
+    tiers, slash, unit = group.partition("/")
+    return [f"{tier}/{unit}" for tier in tiers.split("+")] if slash else [group]
 
 
 def _labelled(label: str, lines: Sequence[str]) -> Iterator[Row]:

@@ -17,6 +17,7 @@ from ..strategy.loads import load_words
 from ..strategy.plan_words import fault_words, has_length, plan_words
 from ..strategy.search_campaign import SearchCampaign
 from ..strategy.space import Space
+from .shared_cause import with_all_units
 from .summary import MOST_ITEMS, Certificate, CertifiedFault, OpenHang, hang_records_name, records_name
 
 
@@ -72,7 +73,7 @@ def _rank_of(finding: Certificate) -> _CertificateRank:
 
 def _simplest(alike: list[Certificate]) -> Certificate:
     """Return the best of some findings. Choosing by the rate would make its certificate too good."""
-    best = min(alike, key=_rank_of)
+    best = with_all_units(sorted(alike, key=_rank_of))
     together = {
         "seen": min(sum(finding.seen for finding in alike), MOST),
         "unexplained": min(sum(finding.unexplained for finding in alike), MOST),
@@ -117,7 +118,8 @@ def _certificate(finding: Finding, failure: FailureKind, space: Space) -> Certif
     ]  # fmt: skip
     description = finding.descriptions[plan]
     if description.diagnosis:  # a search tells its findings apart by the faults that they need
-        description = description._replace(diagnosis=description.diagnosis.model_copy(update={"cause": ""}))
+        unnamed = description.diagnosis.model_copy(update={"cause": "", "unrestarted": None})
+        description = description._replace(diagnosis=unnamed)
     return Certificate(
         kind=finding.kind, **description._asdict(), first_s=finding.first_s,
         seen=failure.times_seen(finding), unexplained=failure.unexplained if finding.is_first else 0,

@@ -163,7 +163,7 @@ class Lab:
 
     def run(self, job: Job) -> tuple[Outcome, Path]:
         """Return the outcome of an episode, and its records until the next one; raises LabUnusable."""
-        if job.remedy and not self.is_copy:
+        if job.remedies and not self.is_copy:
             raise LabUnusable("A fix is tried only in a copy.", ExitStatus.TESTBED_FAILED)
         self.on_use()
         began_s = time.monotonic()
@@ -183,11 +183,11 @@ class Lab:
         return outcome, folder
 
     def _boot(self, twin: TwinReset, job: Job) -> tuple[Outcome, Path]:
-        """Boot all hosts, with the job's remedy if it has one, and explain what does not come back."""
+        """Boot all hosts, with the job's fix if it has one, and explain what does not come back."""
         run = self._create(job.name, job.scenario)
         self._chain = None
         self._reset(run, erase=False)
-        change = partial(self._apply, job.remedy, run) if job.remedy else None
+        change = partial(self._apply, job.remedies, run) if job.remedies else None
         try:
             lacks = twin.boot_unaided(change)
         except (LabError, OSError) as error:
@@ -212,7 +212,7 @@ class Lab:
         most = job.chain if can_be_chained(run.plan, self.cluster) else 1
         chain = self._take_chain(run.plan, most)
         problems = self._prepare(run, chain)
-        if job.remedy and not problems and (problem := self._apply(job.remedy, run)):
+        if job.remedies and not problems and (problem := self._apply(job.remedies, run)):
             return Outcome(void=NO_REMEDY, reason=printable(problem, 300)), run.folder
         while not problems:
             try:
@@ -272,14 +272,15 @@ class Lab:
             )
         return outcome
 
-    def _apply(self, remedy: Remedy, run: Run) -> str:
-        """Run the tasks of a remedy with the user's Ansible; returns why they have failed, if they have."""
+    def _apply(self, remedies: Sequence[Remedy], run: Run) -> str:
+        """Run the tasks of a fix with the user's Ansible; returns why they have failed, if they have."""
         if self.hosts.playbooks is None:
             return "this cluster runs no playbooks"
         playbook = run.folder / "remedy.yml"
-        write_text(playbook, _yaml(playbook_of(remedy), flow=False))
+        write_text(playbook, _yaml(playbook_of(remedies), flow=False))
         outcome = self.hosts.playbooks.run(Playbook([str(playbook)]), REMEDY_S, self.user.interrupted)
-        left_out = [host for host in remedy.hosts if host not in outcome.by_host("ok", "changed")]
+        reached = outcome.by_host("ok", "changed")
+        left_out = [host for remedy in remedies for host in remedy.hosts if host not in reached]
         if outcome.status != "succeeded":
             failed = next((task for task in outcome.tasks if task.status == "failed"), None)
             where = f" at '{failed.name}' on {failed.host}" if failed else ""

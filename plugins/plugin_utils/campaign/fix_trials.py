@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
+from itertools import islice
 from pathlib import Path
 
 from ...module_utils.words import counted
@@ -22,9 +23,11 @@ from .cause_words import safe_remedy
 from .grid_tables import cell_name
 from .job import Job
 from .live import Live
-from .summary import Certificate
+from .summary import Certificate, Part
 
 RUNS_TO_PASS = 2
+TRIED_UNITS = 3
+"""Of the units that share a finding, only so many get a cell tried. All get the fix."""
 NO_COPY = "that needs a copy of the twin beside it"
 BOOT = "a boot of all hosts"
 RUN_S = 60.0
@@ -33,13 +36,14 @@ RUN_S = 60.0
 
 @dataclass
 class _Trial:
-    """The runs of one `finding`'s cell with its `remedy`; each repeats the plan of the `failing` episode.
+    """The runs of one cell with all `remedies` of its finding; each repeats the `failing` episode's plan.
 
-    If that episode is a boot, the remedy only has to bring its own `part` back.
+    If that episode is a boot, they only have to bring one `part` back.
     """
 
-    finding: Certificate
-    remedy: Remedy
+    owner: Certificate | Part
+    """What gets the result."""
+    remedies: Sequence[Remedy]
     failing: Episode
     part: str = ""
     passed: list[Episode] = field(default_factory=list)
@@ -82,7 +86,7 @@ class FixTrials:
                 self._jobs += 1
                 scenario = self._campaign.scenario(self._episode_of(trial))
                 return Job(
-                    f"fix-{self._jobs}", scenario, trial, remedy=trial.remedy, only_boots=bool(trial.part)
+                    f"fix-{self._jobs}", scenario, trial, remedies=trial.remedies, only_boots=bool(trial.part)
                 )
         return None
 
@@ -110,7 +114,7 @@ class FixTrials:
     def show(self, labs: int) -> None:
         """Show how many remedies are still being tried."""
         open_trials = sum(trial.missing_runs > 0 for trial in self._trials)
-        self._live.show([f"{counted(labs, 'lab')}: fixes of {counted(open_trials, 'finding')} left to try"])
+        self._live.show([f"{counted(labs, 'lab')}: fixes of {counted(open_trials, 'cell')} left to try"])
 
     def complete_findings(self, obstacle: str) -> None:
         """Give each finding the result of its trial; `obstacle` says why one has not come to its end."""
@@ -125,7 +129,7 @@ class FixTrials:
                 fix.text = self._text_of(trial, trial.passed)
             else:
                 fix.obstacle = obstacle if trial.missing_runs else trial.void[-1]
-            trial.finding.fix = fix
+            trial.owner.fix = fix
 
     def _text_of(self, trial: _Trial, runs: list[Episode]) -> str:
         """Return what some runs of a trial have shown, in the words of a cell."""
@@ -145,14 +149,20 @@ def _missing_part(trial: _Trial, episode: Episode) -> Missing | None:
 
 
 def _trials_of(campaign: GridCampaign, findings: Sequence[Certificate]) -> Iterator[_Trial]:
-    confirmed = (found for found in campaign.cell_findings.findings if found.is_confirmed)
-    episodes = {cell_records_name(found.episode): found.episode for found in confirmed}
     for finding in findings:
-        remedy = safe_remedy(finding)
-        episode = episodes.get(finding.records)
-        if remedy and finding.rate.failed and episode and campaign.cells_of(episode.plan):
-            yield _Trial(finding, remedy, episode)
-        elif remedy:
-            for failure in filter(campaign.boots.is_confirmed, campaign.boots.findings):
-                if failure.missing.diagnosis == finding.diagnosis:
-                    yield _Trial(finding, remedy, failure.first, failure.missing.part)
+        yield from islice(_trials_of_finding(campaign, finding), TRIED_UNITS)
+
+
+def _trials_of_finding(campaign: GridCampaign, finding: Certificate) -> Iterator[_Trial]:
+    """Yield a trial for each part that has a remedy. One confirmed cell stands for all of its cause."""
+    remedies = list(filter(None, map(safe_remedy, finding.parts)))
+    episodes = {cell_records_name(found.episode): found.episode for found in campaign.cell_findings.findings}
+    for part in filter(safe_remedy, finding.parts):
+        owner = part if finding.units else finding
+        episode = episodes.get(part.records)
+        if finding.rate.failed and episode and campaign.cells_of(episode.plan):
+            yield _Trial(owner, remedies, episode)
+            continue
+        for failure in filter(campaign.boots.is_confirmed, campaign.boots.findings):
+            if failure.missing.diagnosis == part.diagnosis:
+                yield _Trial(owner, remedies, failure.first, failure.missing.part)

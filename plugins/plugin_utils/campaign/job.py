@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -32,5 +32,5 @@ class Job:
     """Whether the lab boots all hosts of its twin and watches them, instead of running the scenario."""
     site_map: SiteMap | None = None
     """What a run without a fault has shown; it helps to explain a failure."""
-    remedy: Remedy | None = None
+    remedies: Sequence[Remedy] = ()
     """A fix that is applied after the reset, and only in a copy."""

@@ -24,7 +24,7 @@ from ..report.markdown import MARKS, bullets, plain, rows_table, table, with_cod
 from ..report.page import AboutFinding, environment, write_report
 from ..report.words import VERDICT_WORDS, took
 from . import finding_words, grid_tables, grid_words, search_words, words
-from .cause_words import FIXES, diagnosis_rows, offered_remedy, problem_title
+from .cause_words import FIXES, diagnosis_rows, offered_remedies, problem_title
 from .finding_file import write_finding
 from .summary import RECORDS, Certificate, Summary, slug
 
@@ -57,11 +57,11 @@ def publish(
 
 
 def _write_fixes(summary: Summary, folder: Path) -> None:
-    """Write the tasks of each remedy that has passed, and of no other."""
+    """Write one file for each finding whose fix has passed, and for no other."""
     shutil.rmtree(folder, ignore_errors=True)
-    for remedy in filter(None, map(offered_remedy, summary.findings)):
+    for remedies in filter(None, map(offered_remedies, summary.findings)):
         folder.mkdir(exist_ok=True)
-        write_text(folder / file_name(remedy), tasks_text(remedy))
+        write_text(folder / file_name(*remedies), tasks_text(*remedies))
 
 
 def _rows_of(finding: Certificate, records: Path) -> FoundRows | None:
@@ -127,8 +127,8 @@ def page(summary: Summary, folder: Path) -> str:
 
 def _fix_texts(summary: Summary) -> dict[str, str]:
     """Return the tasks of each remedy that has passed, by the name of its finding."""
-    remedies = {finding.name: offered_remedy(finding) for finding in summary.findings}
-    return {name: tasks_text(remedy) for name, remedy in remedies.items() if remedy}
+    offered = {finding.name: offered_remedies(finding) for finding in summary.findings}
+    return {name: tasks_text(*remedies) for name, remedies in offered.items() if remedies}
 
 
 def junit_xml(summary: Summary, folder: str) -> str:

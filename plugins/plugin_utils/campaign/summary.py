@@ -108,6 +108,14 @@ class CertifiedFault(BaseModel):
     without: Runs
 
 
+class Part(BaseModel):
+    """What a finding says about one unit: its cause, the run that shows it, and the trial of its fix."""
+
+    diagnosis: Diagnosis
+    records: Slug | Literal[""]
+    fix: TriedFix | None = None
+
+
 class Certificate(BaseModel):
     """A finding; `rate` has the fresh runs of its plan, `retried` those that came before shrinking."""
 
@@ -151,6 +159,8 @@ class Certificate(BaseModel):
     """The most lost writes and the longest outage of these cells."""
     diagnosis: Diagnosis | None = None
     fix: TriedFix | None = None
+    units: Annotated[list[Part], Field(max_length=MOST_ITEMS)] = []
+    """If several units share its cause, one part for each. `diagnosis` then only sums them up."""
     leads: Leads | None = None
     file: str = ""
     secrets: list[str] = []
@@ -187,7 +197,14 @@ class Certificate(BaseModel):
     @property
     def named_cause(self) -> str:
         """The cause that the facts name; empty if they name none."""
-        return self.diagnosis.cause if self.diagnosis else ""
+        return self.diagnosis.finding_cause if self.diagnosis else ""
+
+    @property
+    def parts(self) -> list[Part]:
+        """Its `units`, or else itself as the only part; none without a diagnosis."""
+        if self.units or self.diagnosis is None:
+            return self.units
+        return [Part(diagnosis=self.diagnosis, records=self.records, fix=self.fix)]
 
     @property
     def _cause_words(self) -> str:

@@ -84,8 +84,17 @@ class Remedy(BaseModel):
         return [*self.service_settings, *self.unit_settings]
 
 
+class Unrestarted(BaseModel):
+    """A unit or a container that its restart policy does not bring back."""
+
+    name: str
+    """Its name in `system.yml`: TIER/UNIT, or a service of a Compose file."""
+    was_crashed: bool = False
+    """Whether a fault has crashed it, so that `may_stay_down` can accept the failure."""
+
+
 class Diagnosis(BaseModel):
-    """What the facts say about one failure. Failures with the same `cause` are one finding of a grid."""
+    """What the facts say about one failure. Failures with one `finding_cause` are one finding of a grid."""
 
     title: str = ""
     """What is wrong, in an operator's words; empty if the failure's own name must do."""
@@ -99,6 +108,14 @@ class Diagnosis(BaseModel):
     remedy: Remedy | None = None
     objection: str = ""
     """Why the usual remedy is unsafe for this unit, which then has none."""
+    unrestarted: Unrestarted | None = None
+
+    @property
+    def finding_cause(self) -> str:
+        """The cause, without the unit's name if that is a missing restart policy, which many units share."""
+        if self.unrestarted is None:
+            return self.cause
+        return "restarts turned off" if self.objection else "no restart policy"
 
 
 class TriedFix(BaseModel):

@@ -15,7 +15,7 @@ from ...module_utils.oci.installed import UNIT as CONTAINER_UNIT
 from ..records.exits import Exit
 from ..records.host_facts import UnitFacts
 from ..records.log_lines import LogLine
-from .diagnosis import UNIT_NAME, Remedy
+from .diagnosis import UNIT_NAME, Remedy, Unrestarted
 from .scene import Scene
 
 ENDS = {
@@ -88,6 +88,14 @@ class DownUnit:
         """The first error that the unit has logged since the first fault, or the boot."""
         first_s = min((fault.start_s for fault in self.scene.plan.faults), default=0.0)
         return self.scene.first_error([(self.node, self.unit)], self.booted_s or first_s)
+
+    @property
+    def as_unrestarted(self) -> Unrestarted:
+        """The unit as one of those that have no restart policy."""
+        group = self.scene.group(self.node, self.unit)
+        crashes = (fault for fault in self.scene.plan.faults if fault.kind.crashes(fault.params))
+        was_crashed = any(self.node in fault.targets for fault in crashes)
+        return Unrestarted(name=group.name if group else self.name, was_crashed=was_crashed)
 
     def remedy(
         self, name: str, unit: str = "", of_unit: Sequence[str] = (), of_service: Sequence[str] = ()

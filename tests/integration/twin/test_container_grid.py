@@ -27,7 +27,7 @@ def grid(folder, has_mistakes, status, *arguments):
 
 def test_each_mistake_is_found_with_its_cause_and_file_and_its_fix_passes(tmp_path):
     summary = grid(tmp_path, True, 10, "--only", "crashed,cold start")
-    by_cause = {finding.diagnosis.cause: finding for finding in summary.findings}
+    by_cause = {part.diagnosis.cause: part for finding in summary.findings for part in finding.parts}
     for cause, file in MISTAKES.items():
         assert file in by_cause[cause].diagnosis.where[0]
         assert by_cause[cause].fix.has_held

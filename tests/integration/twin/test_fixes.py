@@ -106,7 +106,9 @@ def test_four_remedies_hold_also_after_a_fresh_deployment_and_a_useless_one_is_n
         rows = "forgetful,impatient,stubborn,one/base,two"
         run, summary = grid(tmp_path, "--only", f"{rows},crashed,stopped,rebooted", "--labs", "3", status=10)
         assert "zz-" not in call(tmp_path, "ssh", "one1", "find /etc/systemd/system")
-    by_unit = {finding.diagnosis.cause.split()[0]: finding for finding in summary.findings}
+    parts = [part for finding in summary.findings for part in finding.parts]
+    by_unit = {part.diagnosis.cause.split()[0]: part for part in parts}
+    assert len(summary.findings) == 4  # two units have no restart policy
     assert {unit: (found.diagnosis.topic, found.fix.has_held) for unit, found in by_unit.items()} == {
         "forgetful": (Topic.NOT_RESTARTED, True),
         "impatient": (Topic.START_LIMIT, True),

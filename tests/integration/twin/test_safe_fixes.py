@@ -104,8 +104,9 @@ def test_a_unit_whose_package_turns_restarts_off_gets_the_reason_instead_of_a_fi
     only = "postgresql@15-main,manual,crashed"
     call(site, "grid", "--only", only, "--labs", "1", status=10, timeout_s=1500)
     summary = Summary.read(max(site.glob("runs/*-grid-*")))
-    by_unit = {finding.diagnosis.cause.split()[0]: finding.diagnosis for finding in summary.findings}
-    assert set(by_unit) == {"postgresql@15-main", "manual"}
+    (finding,) = summary.findings
+    by_unit = {part.diagnosis.unrestarted.name: part.diagnosis for part in finding.units}
+    assert set(by_unit) == {"db/postgresql@15-main", "db/manual"}
     for diagnosis in by_unit.values():
         assert (diagnosis.topic, diagnosis.remedy) == (Topic.NOT_RESTARTED, None)
         assert diagnosis.objection

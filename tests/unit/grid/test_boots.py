@@ -40,7 +40,7 @@ def always(*missing):
     """Return boots that lack some parts, except for one that the job's remedy is for."""
 
     def boot(job):
-        fixed = job.remedy.unit.removesuffix(".service") if job.remedy else None
+        fixed = job.remedies[0].unit.removesuffix(".service") if job.remedies else None
         return Boot(missing=[one for one in missing if one.part.partition("/")[2] != fixed])
 
     return boot
@@ -78,7 +78,7 @@ def test_each_unit_that_cannot_boot_is_a_finding_with_its_own_tried_fix():
 
 def test_a_fix_after_which_the_unit_lacks_its_port_is_not_offered():
     def boot(job):
-        return Boot(missing=[down("web/nginx:80", kind=NOT_WHOLE) if job.remedy else down("web/nginx")])
+        return Boot(missing=[down("web/nginx:80", kind=NOT_WHOLE) if job.remedies else down("web/nginx")])
 
     (finding,) = grid_of(boot).summary.findings
     assert (finding.fix.has_held, finding.fix.has_broken) == (False, True)

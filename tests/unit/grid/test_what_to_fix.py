@@ -59,7 +59,7 @@ def grid_with(remedied=lambda _count: {}, outage_s=0.0, **settings):
     runs = []
 
     def changed(said, job):
-        if job.remedy:
+        if job.remedies:
             runs.append(job)
             return remedied(len(runs))
         return (
@@ -120,11 +120,11 @@ def test_only_the_first_cell_of_a_named_cause_is_repeated_unless_its_repeat_pass
 
 def test_a_measurement_explains_no_cell_however_often_it_fails():
     def changed(_said, job):
-        is_broken = plan_of(job).faults and not job.remedy
+        is_broken = plan_of(job).faults and not job.remedies
         return STAYS_DOWN | {"timing": None, "follows": ""} if is_broken else {}
 
     def measurement_first(running):
-        return min(running, key=lambda job: bool(job.remedy) or job.about.trial.purpose != "measure")
+        return min(running, key=lambda job: bool(job.remedies) or job.about.trial.purpose != "measure")
 
     grid = Simulation(space_of(only=["nginx", "crashed"]), changed=changed, ends_next=measurement_first)
     assert grid.cell("web/nginx", "crashed").state == CellState.FAILED
@@ -136,12 +136,12 @@ def test_a_grid_waits_for_a_running_repeat_that_another_cell_has_made_needless()
 
     def turn(job):
         """Let the later cell fail first, and its repeat end last."""
-        if job.remedy or "memory" not in plan_words(plan_of(job), space):
+        if job.remedies or "memory" not in plan_words(plan_of(job), space):
             return 1
         return 2 if job.about.trial.purpose == "recheck" else 0
 
     def changed(said, job):
-        is_cell = not job.remedy and job.about.trial.purpose != "measure"
+        is_cell = not job.remedies and job.about.trial.purpose != "measure"
         return STAYS_DOWN if is_cell and "nginx" in said else {}
 
     grid = Simulation(space, changed=changed, labs=2, ends_next=lambda running: min(running, key=turn))
@@ -217,7 +217,7 @@ def test_a_cell_that_broke_only_once_gets_no_trial():
         return STAYS_DOWN if seen == [said] else {}
 
     grid = Simulation(space_of(only=["nginx", "crashed"]), changed=once)
-    assert (grid.summary.findings[0].fix, any(job.remedy for job in grid.jobs)) == (None, False)
+    assert (grid.summary.findings[0].fix, any(job.remedies for job in grid.jobs)) == (None, False)
 
 
 def test_findings_of_one_kind_and_fault_stay_apart_if_the_facts_name_different_causes():

@@ -131,6 +131,7 @@ def _of_docker_s_end(down: DownUnit, container: ContainerFacts) -> Diagnosis | N
         where=places.of_start(scene, down.node, down.unit),
         topic=Topic.NOT_RESTARTED,
         remedy=_remedy(down, *alike[:MAX_CONTAINERS]),
+        unrestarted=down.as_unrestarted if len(alike) == 1 else None,
     )
 
 
@@ -159,6 +160,7 @@ def _of_policy(down: DownUnit, container: ContainerFacts) -> Diagnosis | None:
         where=places.of_start(down.scene, down.node, down.unit),
         topic=topic,
         remedy=_remedy(down, container),
+        unrestarted=down.as_unrestarted,
     )
 
 

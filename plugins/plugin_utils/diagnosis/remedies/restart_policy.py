@@ -58,6 +58,7 @@ def diagnose(down: DownUnit) -> Diagnosis | None:
         where=places.of_settings(down.scene, down.node, down.unit),
         topic=Topic.NOT_RESTARTED,
         remedy=down.remedy("restart", of_unit=[WITHOUT_LIMIT] if has_exited else [], of_service=of_service),
+        unrestarted=down.as_unrestarted,
     )
 
 

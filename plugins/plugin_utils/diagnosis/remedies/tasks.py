@@ -5,18 +5,20 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from typing import Any
 
 import yaml
 
 from ....module_utils.services import short_name
-from ....module_utils.words import listed
+from ....module_utils.words import counted, listed
 from ..diagnosis import Remedy
 from . import container_tasks
 from .start_limit import BELOW_A_SECOND, WITH_A_PAUSE, WITHOUT_LIMIT
 
 Task = dict[str, Any]
 VARIABLE = "unit_to_fix"
+NAMED_UNITS = 5
 _IS_LOADED = f"{VARIABLE}.status.LoadState | default('') == 'loaded'"
 _IS_IN_USE = (
     f"{VARIABLE}.status.ActiveState != 'inactive' "
@@ -34,6 +36,22 @@ def remedy_words(remedy: Remedy) -> str:
     return f"{', '.join(remedy.settings)} in a drop-in for {short_name(remedy.unit)}"
 
 
+def remedies_words(remedies: Sequence[Remedy]) -> str:
+    """Return the remedies of one finding in a few words; those with the same settings come together."""
+    units_by_settings: dict[str, list[str]] = {}
+    others = []
+    for remedy in remedies:
+        if remedy.settings:
+            units_by_settings.setdefault(", ".join(remedy.settings), []).append(short_name(remedy.unit))
+        else:
+            others.append(remedy_words(remedy))
+    drop_ins = []
+    for settings, units in units_by_settings.items():
+        who = listed(list(dict.fromkeys(units))) if len(units) <= NAMED_UNITS else counted(len(units), "unit")
+        drop_ins.append(f"{settings} in a drop-in for {who}")
+    return "; ".join([*drop_ins, *others])
+
+
 def warnings_of(remedy: Remedy) -> list[str]:
     """Return a sentence on each risk of a remedy that its cell cannot show."""
     warnings = []
@@ -47,8 +65,10 @@ def warnings_of(remedy: Remedy) -> list[str]:
     return warnings
 
 
-def file_name(remedy: Remedy) -> str:
-    """Return the name of the file with a remedy's tasks."""
+def file_name(remedy: Remedy, *others: Remedy) -> str:
+    """Return the name of the file with the tasks of a finding's remedies."""
+    if others:
+        return "restart-policies.yml"  # no other cause is shared by several units
     unit = re.sub(r"[^A-Za-z0-9]+", "-", short_name(remedy.unit))[:100].strip("-")
     return f"{unit}-{remedy.name}.yml"
 
@@ -142,10 +162,21 @@ class _Dumper(yaml.SafeDumper):
         return '"' if super().choose_scalar_style() else ""
 
 
-def tasks_text(remedy: Remedy) -> str:
-    """Return the file with a remedy's tasks, or with the lines for a container's definition."""
-    if remedy.definitions:
-        return container_tasks.definition_text(remedy)
+def tasks_text(*remedies: Remedy) -> str:
+    """Return the file with the tasks of a finding's remedies, and with the lines for containers.
+
+    Each unit has a section that stands alone, as the units may belong to different roles.
+    """
+    sections = dict.fromkeys(_section(remedy) for remedy in remedies if not remedy.definitions)
+    lines = "".join(container_tasks.definition_text(remedy) for remedy in remedies if remedy.definitions)
+    if not sections:
+        return lines
+    # Beside tasks, the lines are comments, so that the file can still be included as it is.
+    comments = "".join(f"# {line.removeprefix('# ')}\n" for line in lines.splitlines() if line != "---")
+    return "---\n" + "\n".join(filter(None, [*sections, comments]))
+
+
+def _section(remedy: Remedy) -> str:
     tasks = (yaml.dump([task], Dumper=_Dumper, sort_keys=False, width=1000) for task in tasks_of(remedy))
     comment = f"# Put these at the end of the role that sets up {short_name(remedy.unit)}.\n"
     if not remedy.settings:
@@ -154,9 +185,12 @@ def tasks_text(remedy: Remedy) -> str:
     # ansible-lint wants a variable to start with the name of its role, which is not known here.
     register = f"  register: {VARIABLE}"
     text = "\n".join(tasks).replace(f"{register}\n", f"{register} # noqa: var-naming[no-role-prefix]\n")
-    return f"---\n{comment}{text}"
+    return f"{comment}{text}"
 
 
-def playbook_of(remedy: Remedy) -> list[Task]:
-    """Return a playbook that applies a remedy to its hosts."""
-    return [{"name": "Try a remedy", "hosts": remedy.hosts, "gather_facts": False, "tasks": tasks_of(remedy)}]
+def playbook_of(remedies: Sequence[Remedy]) -> list[Task]:
+    """Return a playbook that applies each remedy to its hosts."""
+    return [
+        {"name": "Try a remedy", "hosts": remedy.hosts, "gather_facts": False, "tasks": tasks_of(remedy)}
+        for remedy in remedies
+    ]

@@ -140,7 +140,7 @@ class CellFindings:
 def _named_cause(run: Episode, kind: str) -> str:
     """Return the cause of a failure; empty if the facts name none."""
     diagnosis = run.outcome.explanations.diagnoses.get(kind)
-    return diagnosis.cause if diagnosis else ""
+    return diagnosis.finding_cause if diagnosis else ""
 
 
 def _has_cost(run: Episode) -> bool:
