@@ -13,6 +13,7 @@ import socket
 import ssl
 import time
 from collections.abc import Mapping
+from http import HTTPStatus
 from typing import Any, Callable, Optional
 
 from ..linux.keepalive import probe_every_second
@@ -193,7 +194,8 @@ class HttpChannel:
     async def send(self, testbed_id: str, timeout_s: float) -> str:
         """Send one request, and read the whole answer; returns what went wrong, or nothing.
 
-        A read that meets the close of its idle connection goes to a new one, as in any browser.
+        A read that meets the close of its idle connection goes to a new one, as in any browser. So does
+        any request that meets a 408: the server has said that to the idle connection, and has read nothing.
         """
         was_idle = self._streams is not None
         began_s = time.monotonic()
@@ -212,6 +214,13 @@ class HttpChannel:
                 self.close()
                 return await self.send(testbed_id, timeout_s)
             return error_words(error, limit_s)
+        if (
+            was_idle
+            and answer.status == HTTPStatus.REQUEST_TIMEOUT
+            and time.monotonic() - began_s < CROSSING_S
+        ):
+            self.close()
+            return await self.send(testbed_id, timeout_s)
         if answer.ends_connection:
             self.close()
         return _judge(self._request, answer, self._look)

@@ -31,6 +31,8 @@ MAX_URL_RATE = 500
 MAX_URL_TIMEOUT_S = 120.0
 STORE_RATE = 10.0
 """Half of these writes log in first, which costs a database far more than a page costs a web server."""
+LEAST_SHARED_RATE = 2.0
+"""Half of a lower rate is too few requests to measure an outage."""
 A_COMMAND, AN_HTTP_URL, A_STORE = "a command", "a url", "the url of a database or a broker"
 A_GREETING = "a url of tcp or tls"
 GREETING_RATE = 5.0
@@ -119,10 +121,8 @@ class OwnLoad(Command):
     """Only for a URL: the time limit for an answer.
     Default: `2s`, or twice `outage.slow` if that is longer; `30s` on a kept connection to one address
     """
-    connections: Literal["new", "kept", "both"] | None = None
-    """Only for a URL: whether requests open a connection, or use [a kept one](loads.md#kept-connections).
-    Default: `new`; `both` for a database or a broker
-    """
+    connections: Literal["new", "kept", "both"] = "both"
+    """Only for a URL: whether requests open a connection, or use [a kept one](loads.md#kept-connections)."""
     method: Method = "GET"
     """Only for HTTP: the method of the request."""
     headers: Headers = Field(default={})
@@ -266,8 +266,11 @@ class OwnLoad(Command):
     @property
     def halves(self) -> list[bool]:
         """For each share of the requests, whether it keeps its connections."""
-        connections = self.connections or ("both" if self.store else "new")
-        return {"new": [False], "kept": [True], "both": [False, True]}[connections]
+        if self.waits_for_greeting:  # a server greets only once on each connection
+            return [False]
+        if self.usual_rate < LEAST_SHARED_RATE and "connections" not in self.model_fields_set:
+            return [False]
+        return {"new": [False], "kept": [True], "both": [False, True]}[self.connections]
 
     @property
     def packages(self) -> list[str]:

@@ -223,7 +223,7 @@ def http_load(url: str, name: str = "", contains: str = "", verifies: bool = Fal
     header = f", headers: {{Host: {json.dumps(name)}}}" if name else ""
     text = f", contains: {json.dumps(contains, ensure_ascii=False)}" if contains else ""
     verifying = ", verify_certificate: true" if verifies else ""
-    return f"{{url: {json.dumps(url, ensure_ascii=False)}{header}{verifying}{text}, connections: both}}"
+    return f"{{url: {json.dumps(url, ensure_ascii=False)}{header}{verifying}{text}}}"
 
 
 def _written(candidate: Candidate) -> str:

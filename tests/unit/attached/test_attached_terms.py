@@ -70,7 +70,7 @@ def test_the_terms_name_the_hosts_the_faults_and_the_load():
     assert "lb1 (10.0.0.2): haproxy, keepalived\n" in text
     assert "db1 (10.0.0.1): none (not postgres, a single point of failure)" in text
     assert "and cuts; also rebooted; on 1 host at a time" in text
-    assert "GET http://10.0.0.100/, up to 50 times a second, from ci1" in text
+    assert "GET http://10.0.0.100/, up to 50 times a second, with kept connections, from ci1" in text
 
 
 def test_every_change_of_the_terms_needs_a_new_consent():

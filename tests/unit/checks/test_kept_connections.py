@@ -29,6 +29,8 @@ OK = b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\nTrai
 LAST = b"HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 2\r\n\r\nok"
 BROKEN = b"HTTP/1.1 500 Error\r\nContent-Length: 0\r\n\r\n"
 THEN_CLOSES = b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"
+THEN_SAYS_TIMEOUT = b"HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nidle"
+TIMEOUT = b"HTTP/1.1 408 Request Timeout\r\nConnection: close\r\nContent-Length: 0\r\n\r\n"
 HANGS = b""
 IGNORES = b"closes without an answer"
 BREAKS_OFF = b"HTTP/1.1 200 OK\r\n"
@@ -43,6 +45,7 @@ def use_pool(answers, requests, timeout_s=20.0, side_by_side=False, **keys):
     remaining = list(answers)
     connections = []
     used = []
+    is_idle = asyncio.Event()
 
     async def handle(reader, writer):
         connections.append(writer)
@@ -51,7 +54,10 @@ def use_pool(answers, requests, timeout_s=20.0, side_by_side=False, **keys):
             answer = remaining.pop(0)
             if answer != IGNORES:
                 writer.write(answer)
-            if answer in (THEN_CLOSES, IGNORES, BREAKS_OFF):
+            if answer == THEN_SAYS_TIMEOUT:
+                await is_idle.wait()
+                writer.write(TIMEOUT)
+            if answer in (THEN_CLOSES, THEN_SAYS_TIMEOUT, IGNORES, BREAKS_OFF):
                 break
         writer.close()
 
@@ -66,6 +72,9 @@ def use_pool(answers, requests, timeout_s=20.0, side_by_side=False, **keys):
             pool.send("id", timeout_s, results[-1].set_result)
             if not side_by_side:
                 await results[-1]
+                is_idle.set()
+                while answers[number] == THEN_SAYS_TIMEOUT and not connections[-1].is_closing():
+                    await asyncio.sleep(0.01)
                 while answers[number] == THEN_CLOSES and not opened[-1].was_closed_by_server:
                     await asyncio.sleep(0.01)
         errors = await asyncio.gather(*results)
@@ -103,6 +112,27 @@ def test_a_read_that_meets_the_close_of_an_idle_connection_goes_to_a_new_one_but
 @pytest.mark.parametrize("keys", [{"method": "POST"}, {"with_id": True, "body": "$TESTBED_ID"}])
 def test_a_write_is_never_sent_again(keys):
     assert use_pool([OK, IGNORES], 2, **keys) == (["", CLOSED], [0, 0])
+
+
+@pytest.mark.usefixtures("any_close_crosses")
+@pytest.mark.parametrize("keys", [{}, {"method": "POST"}])
+def test_a_server_that_says_408_as_it_closes_an_idle_connection_fails_no_request(keys):
+    assert use_pool([THEN_SAYS_TIMEOUT, OK], 2, **keys) == (["", ""], [0, 1])
+    assert use_pool([TIMEOUT], 1, **keys) == (["status 408"], [0])
+
+
+@pytest.mark.parametrize(
+    ("load", "halves"),
+    [
+        ({"url": "http://app/"}, [False, True]),
+        ({"url": "redis://cache"}, [False, True]),
+        ({"url": "http://app/", "connections": "new"}, [False]),
+        ({"url": "http://app/", "rate": 1}, [False]),
+        ({"url": "tcp://mail:25"}, [False]),
+    ],
+)
+def test_a_url_uses_new_and_kept_connections_unless_it_is_a_greeting_or_too_slow(load, halves):
+    assert LoadAndPromises.model_validate({"load": load}).load.halves == halves
 
 
 @pytest.mark.usefixtures("any_close_crosses")

@@ -140,8 +140,8 @@ def test_a_client_that_fails_over_by_itself_does_not_wait_long_on_a_kept_connect
 
 def test_named_loads_have_their_own_generators_and_rates():
     plan = plan_for(application(load=None, loads={"page": "http://app/", "jobs": "amqp://queue"}))
-    generators = [(part.generator, part.clients[0].name) for part in plan.load]
-    assert generators == [("observer1-0", "page"), ("observer1-1", "jobs"), ("observer1-2", "jobs:kept")]
+    assert [part.generator for part in plan.load] == [f"observer1-{number}" for number in range(4)]
+    assert [part.clients[0].name for part in plan.load] == ["page", "page:kept", "jobs", "jobs:kept"]
     assert plan.peak_rate == 60
 
 

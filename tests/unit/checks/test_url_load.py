@@ -142,7 +142,8 @@ def test_requests_leave_at_their_rate_although_none_is_answered(tmp_path, monkey
 
     async def run():
         server, url = await serve(b"", received, closes=False)
-        plan = plan_for(application(load=url), duration="1s", conditions=[], recovery_wait="0s")
+        cluster = application(load={"url": url, "connections": "new"})
+        plan = plan_for(cluster, duration="1s", conditions=[], recovery_wait="0s")
         program = program_of(plan, "observer1", "r", 0, [])
         await UrlLoad(program["load"][0], program["checks"], RunClock(time.time_ns()), tmp_path, list).run()
         server.close()
@@ -188,9 +189,9 @@ def test_a_generator_that_cannot_record_ends_with_the_error(tmp_path, monkeypatc
 
 def test_a_url_alone_is_sent_fifty_times_a_second_and_a_scenario_can_change_that():
     cluster = application(load=" HTTPS://app/ ")
-    (load,) = plan_for(cluster).load
+    load, _kept = plan_for(cluster).load
     assert (load.closed, load.peak, load.operation_timeout_s, load.request.port) == (False, 50, 2, 443)
-    (load,) = plan_for(cluster, workload={"engine": "command", "rate": 5}, outage={"slow": "3s"}).load
+    load, _kept = plan_for(cluster, workload={"engine": "command", "rate": 5}, outage={"slow": "3s"}).load
     assert (load.peak, load.operation_timeout_s) == (5, 6)
 
 

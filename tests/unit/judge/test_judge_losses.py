@@ -153,7 +153,7 @@ def test_a_run_says_so_if_no_data_was_checked():
 
 
 def test_an_outage_of_a_small_load_shows_beside_a_large_one_that_works():
-    loads = {"page": "http://app/", "order": {"url": "http://app/", "rate": 4, "connections": "both"}}
+    loads = {"page": {"url": "http://app/", "connections": "new"}, "order": {"url": "http://app/", "rate": 4}}
     plan = plan_for(application(load=None, loads=loads), conditions=[])
     operations = [write(number, number / 50, client="page") for number in range(500)]
     for number in range(20):

@@ -43,9 +43,10 @@ from hypothesis import strategies as st
 pytestmark = pytest.mark.usefixtures("project")
 CRASH = {"id": "hit", "type": "process", "action": "kill", "nodes": ["app-1"], "at": "4s", "for": "16s"}
 WORKS, REFUSED, TIMES_OUT = (True, 0.01), (False, 0.01), (False, 2.0)
+ONE_CLIENT = {"url": "http://app/", "connections": "new"}
 
 
-def plan_with(load="http://app/", fault=CRASH, criteria=None, **keys):
+def plan_with(load=ONE_CLIENT, fault=CRASH, criteria=None, **keys):
     criteria = criteria or {"longest_outage": "5s"}
     cluster = application(load=load)
     return plan_for(cluster, duration="30s", conditions=[fault], success_criteria=criteria, **keys)
@@ -133,7 +134,7 @@ def test_requests_that_fail_while_a_fault_is_applied_are_its_cost_but_no_earlier
     [("5s", "recovery_time", 1), ("5s", "longest_outage", 0), (None, "recovery_time", 0)],
 )
 def test_a_run_says_so_if_it_does_not_judge_the_outage_that_the_system_allows(promise, criterion, warnings):
-    cluster = application(load="http://app/", longest_outage=promise)
+    cluster = application(load=ONE_CLIENT, longest_outage=promise)
     plan = plan_for(cluster, duration="30s", conditions=[CRASH], success_criteria={criterion: "9s"})
     lines = plan_warnings(plan.model_dump(), cluster)
     assert sum("add `longest_outage: 5s`" in line for line in lines) == warnings

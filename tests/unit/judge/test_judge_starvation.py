@@ -67,7 +67,7 @@ def waits(share, from_s=0, to_s=60, key="cpu_wait_s", **others):
 def run(waiting, down=(), wanted=None, fault=PAUSE, load=ONLY_OTHERS, ledger=(), latency_s=0.01):
     """Return the evidence of a run whose requests fail in the periods `down`."""
     wanted = wanted or {"longest_outage": "5s"}
-    cluster = application(load="http://app/")
+    cluster = application(load={"url": "http://app/", "connections": "new"})
     plan = plan_for(cluster, duration="30s", conditions=[fault], success_criteria=wanted)
     cpu = waiting_readings(plan.hosts, waiting, load)
     cpu = [reading | {"after_load": reading["t_s"] > 30} for reading in cpu]

@@ -476,12 +476,12 @@ def test_no_value_of_a_vault_is_written_or_said():
     ("given", "expected"),
     [
         (None, None),
-        ("http://10.1.0.100/?a=1", {"url": "http://10.1.0.100/?a=1", "connections": "both"}),
+        ("http://10.1.0.100/?a=1", "http://10.1.0.100/?a=1"),
         ("redis://10.1.0.100", "redis://10.1.0.100"),
         ("curl -f http://web/", "curl -f http://web/"),
     ],
 )
-def test_the_load_stays_open_unless_it_is_given_and_a_url_gets_both_kinds_of_connections(given, expected):
+def test_the_load_stays_open_unless_it_is_given(given, expected):
     system = writing.system_text("site", given)
     assert yaml.safe_load(system).get("load") == expected
     assert "10.1.0." not in system.replace(given or "no load", "")

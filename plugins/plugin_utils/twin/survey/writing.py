@@ -12,8 +12,6 @@ import yaml
 from ....module_utils.words import printable
 from ...cluster.inventory_names import usable_groups
 from ...inputs.yaml_text import flow_list, scalar
-from ...system.url_request import URL_ALONE
-from ..load_proposal import http_load
 from ..open_line import OPEN_LOAD, OPEN_UNITS
 from .hosts import Host
 from .layout import Doubt
@@ -99,8 +97,6 @@ def system_text(name: str, load: str | None) -> str:
 
 def load_line(load: str) -> str:
     """Return a URL or a command as the key `load`."""
-    if URL_ALONE.fullmatch(load):
-        return f"load: {http_load(load.strip())}"
     return yaml.safe_dump({"load": load}, width=10**6, allow_unicode=True).rstrip("\n")
 
 
