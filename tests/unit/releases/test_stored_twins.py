@@ -5,7 +5,8 @@
 Each archive in `twins/` is the example site with its four mistakes after `new`, `up` and a run on containers,
 without the HTML pages. `0.22.1.tar.xz`, of the commit bd8f4e64, also has a search with a grid and one
 without. `0.28.4.tar.xz`, of 3afe77ac, has a whole grid with the runs of its findings, and a baseline.
-`0.31.0.tar.xz`, of 778b8f5f, has the crashes and pauses of two units.
+`0.31.0.tar.xz`, of 778b8f5f, has the crashes and pauses of two units. `0.33.0.tar.xz`, of b16673f4, has
+the same as that of 0.28.4, with rehearsals.
 """
 
 from __future__ import annotations
@@ -26,8 +27,8 @@ from ansible_collections.foundation.testbed.tests.support.python_path import pyt
 from ansible_collections.foundation.testbed.tests.support.stored_campaigns import is_part, unpack
 
 ARCHIVES = Path(__file__).with_name("twins")
-CAMPAIGNS = {"0.22.1": 2, "0.28.4": 1, "0.31.0": 1}
-RUNS = {"0.22.1": 4, "0.28.4": 5, "0.31.0": 4}
+CAMPAIGNS = {"0.22.1": 2, "0.28.4": 1, "0.31.0": 1, "0.33.0": 1}
+RUNS = {"0.22.1": 4, "0.28.4": 5, "0.31.0": 4, "0.33.0": 5}
 
 
 @pytest.fixture(params=sorted(path.name.removesuffix(".tar.xz") for path in ARCHIVES.iterdir()))
