@@ -13,7 +13,7 @@ from .values import quoted
 # Increase this when an earlier release would misread a record, and migrate the old format on reading.
 FORMAT = 2
 # The same for campaigns, their episodes and their findings, which began with format 2.
-CAMPAIGN_FORMAT = 15
+CAMPAIGN_FORMAT = 16
 
 
 class UnknownFormat(ValueError):

@@ -72,6 +72,4 @@ def write_twin(folder, name, subnet, has_mistakes=False, has_all_engines=False):
         if has_all_engines and node["name"] in ("app2", "pod1"):
             node["image"] = {"release": "trixie"}
     file.write_text(yaml.safe_dump(cluster))
-    with (folder / "roles" / name / "system.yml").open("a") as system:
-        system.write("restarts: true\n")
     return folder

@@ -57,8 +57,6 @@ def write_twin(folder, name, subnet, has_mistakes, checkout=ROOT):
         file.write_text(
             re.sub(r"(?m)^(testbed_id|subnet):.*", lambda key: f"{key[1]}: {lab[key[1]]}", file.read_text())
         )
-    with (folder / "roles" / name / "system.yml").open("a") as system:
-        system.write("restarts: true\n")
     return folder
 
 

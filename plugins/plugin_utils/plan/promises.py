@@ -11,6 +11,7 @@ from ...module_utils.checks.sighting import EVENTUALLY
 from ...module_utils.cluster_view import ClusterView
 from ...module_utils.mistake import Mistake, mistakes_in
 from ..images.shared_volumes import sharing_notes
+from ..inputs.validation import no_effect
 from ..records.plan_criteria import PlannedOutage
 from ..scenario.scenario import Scenario
 from ..system.outage import planned_outage
@@ -33,6 +34,17 @@ def system_caveats(cluster: ClusterView) -> list[str]:
         if system.containers:
             caveats += sharing_notes(system.containers)
     return caveats
+
+
+def unused_promises(system: str, cluster: ClusterView) -> Iterator[str]:
+    """Yield a warning for each promise of a `system.yml` that does not apply to its kind of system."""
+    promises = promises_of(system, cluster)
+    if not is_application(system, cluster):
+        if promises.may_stay_down and promises.restarts is None:
+            yield promises.source.located(no_effect("may_stay_down", "there is no `restarts`"))
+    elif "restarts" in promises.model_fields_set and promises.restarts != []:
+        reason = "every unit must come back after a crash, unless may_stay_down names it"
+        yield promises.source.located(no_effect("restarts", reason))
 
 
 def is_application(system: str, cluster: ClusterView) -> bool:
@@ -72,11 +84,18 @@ def naming_problems(system: str, cluster: ClusterView) -> Iterator[Mistake]:
 
 def promised_restarts(system: str, cluster: ClusterView) -> dict[str, list[str]]:
     """Return, by node, the units that must come back by themselves after a crash; raises ValueError."""
-    restarts = promises_of(system, cluster).restarts
-    if restarts is None:
-        return {}
+    promises = promises_of(system, cluster)
     layout = cluster.layout(system)
-    return layout.units_named("restarts", restarts or layout.running)
+    accepted = layout.units_named("may_stay_down", list(promises.may_stay_down))
+    if is_application(system, cluster):
+        names = layout.running
+    else:
+        names = [] if promises.restarts is None else promises.restarts or layout.running
+    promised = {
+        node: [unit for unit in units if unit not in accepted.get(node, ())]
+        for node, units in layout.units_named("restarts", names).items()
+    }
+    return {node: units for node, units in promised.items() if units}
 
 
 def exempt_units(system: str, cluster: ClusterView) -> dict[str, list[str]]:

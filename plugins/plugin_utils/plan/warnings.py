@@ -17,7 +17,7 @@ from ..scenario.scenario import Scenario
 from ..scenario.workload import MOST_USERS
 from .holders import with_all_holders
 from .load import generator_hosts
-from .promises import promises_of, system_caveats
+from .promises import promises_of, system_caveats, unused_promises
 from .unused import unused_parts
 
 
@@ -39,6 +39,7 @@ def plan_warnings(plan: dict[str, Any], cluster: ClusterView) -> Iterator[str]:
     """Yield the warnings about a plan's system, and about client options that may have no effect."""
     system = plan["scenario"]["system"]
     yield from dict.fromkeys([*cluster.warnings.get(system, ()), *system_caveats(cluster)])
+    yield from unused_promises(system, cluster)
     allowed_s = promises_of(system, cluster).longest_outage
     is_judged = any(criterion["name"] == LONGEST_OUTAGE for criterion in plan["criteria"])
     if allowed_s is not None and plan["faults"] and not is_judged:

@@ -20,7 +20,7 @@ from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Source, no_effect, parse_model
 from ..plan.compiler import compile_plan
 from ..plan.importing import is_saved_plan
-from ..plan.promises import promises_of, system_caveats
+from ..plan.promises import promises_of, system_caveats, unused_promises
 from ..plan.warnings import scenario_warnings
 from ..records.plan_criteria import LONGEST_OUTAGE
 from ..scenario.promises import is_built_in, threshold
@@ -170,6 +170,7 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None, url_rate: i
         notes.append(f"The load is that of system.yml. For {listed(unsent)}, search a scenario.")
     notes += system_caveats(cluster)
     warnings = [*source.warnings, *map(source.located, scenario_warnings(parsed, cluster))]
+    warnings += unused_promises(parsed.system, cluster)
     if outage_s is None and (tests.outage.also or (tests.outage.exempt and not cluster.terms)):
         key = "outage.also" if tests.outage.also else "outage.exempt"
         warnings.append(tests.source.located(no_effect(key, "this search judges no longest_outage")))

@@ -294,8 +294,12 @@ class LoadAndPromises(HandWritten):
     outage: OutageTerms = OutageTerms()
     """What counts as an outage, and where `longest_outage` applies."""
     restarts: Annotated[list[str] | None, BeforeValidator(_restarted)] = None
-    """What must come back by itself after a crash: `true` for all units, or a list such as `[web,
-    lb/haproxy]`.
+    """For servers that are all alike: `true` if they must come back by themselves after a crash, or a list of
+    their nodes. The units of a site or a Compose application always must.
+    """
+    may_stay_down: Annotated[dict[str, Text], Field(max_length=MAX_DIFFERENCES)] = Field(default={})
+    """The units, tiers or services that [need not restart](outages.md#units-that-stay-down) after a crash,
+    each with your reason, such as `{db/postgresql: an operator checks it first}`.
     """
 
     _source: Source = PrivateAttr(default_factory=lambda: Source("system.yml"))

@@ -32,7 +32,7 @@ SLOW_MACHINE = "max_rate: 2\nmin_operation_timeout: 5s\nscrape_interval: 10s\n"
 BEFORE_THE_BOOT = f"""
 {TESTBED} {shlex.join(one_container_site.NEW)}
 printf '{SLOW_MACHINE}{one_container_site.PACKAGES}' >> inventories/box/cluster.yml
-sed -i 's/^longest_outage.*/restarts: true/' roles/box/system.yml
+sed -i '/^longest_outage/d' roles/box/system.yml
 ANSIBLE_COLLECTIONS_PATH={debian13.PROJECT}/.collections \
   ansible-playbook -i inventories/box {debian13.PROJECT}/tests/support/images.yml
 """

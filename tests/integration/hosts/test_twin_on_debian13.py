@@ -80,7 +80,7 @@ ln -s ~{USER}/testbed/bin/testbed /usr/local/bin/
 cp -r /root/site {SITE}; chown -R {USER}: {SITE}; cd {SITE}
 runuser {USER} -c '/usr/local/bin/testbed new site --inventory hosts --load http://10.95.0.11/'
 printf '{SLOW_MACHINE}' >> inventories/site/cluster.yml
-sed -i 's/^longest_outage.*/restarts: true/' roles/site/system.yml
+sed -i '/^longest_outage/d' roles/site/system.yml
 ~{USER}/testbed/bin/ansible-playbook -i inventories/site {debian13.PROJECT}/tests/support/images.yml
 chown -R {USER}: {SITE}
 """

@@ -168,7 +168,7 @@ def test_the_grid_finds_the_service_that_has_no_restart_policy(tmp_path):
     services = {"app": {**server, "restart": "always", "ports": ["8080:80"]}, "worker": server}
     (tmp_path / "compose.yaml").write_text(yaml.safe_dump({"services": services}))
     call(tmp_path, "new", "pair", "--compose", "compose.yaml")
-    system = {"title": "pair", "compose": "compose.yaml", "load": "http://app/", "restarts": True}
+    system = {"title": "pair", "compose": "compose.yaml", "load": "http://app/"}
     written = yaml.safe_load((tmp_path / "roles/pair/system.yml").read_text())
     (tmp_path / "roles/pair/system.yml").write_text(yaml.safe_dump(system | {"compose": written["compose"]}))
     with cluster(tmp_path, "pair"):

@@ -66,7 +66,6 @@ def write_site(folder, **tiers):
         "title": "site",
         "units": tiers,
         "load": "curl -fsS -m 1 http://one1:8080 || curl -fsS -m 1 http://two1:8080",
-        "restarts": True,
         "accepted_reach": "The other units only have to run.",
     }
     plays = [{"hosts": tier, "gather_facts": False, "roles": ["units", tier]} for tier in tiers]

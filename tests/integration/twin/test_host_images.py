@@ -72,7 +72,6 @@ def write_project(folder, group_image, downloads=(DOWNLOAD,)):
         "title": NAME,
         "units": {"web": ["pages"], "cache": ["memcached"]},
         "load": "http://10.77.143.11/",
-        "restarts": True,
     }
     scenario = {"system": NAME, "duration": "30s", "success_criteria": {"recovery_time": "25s"}}
     files = {

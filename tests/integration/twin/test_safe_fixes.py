@@ -25,7 +25,6 @@ SYSTEM = {
     "title": "site",
     "units": {"db": ["front", "postgresql@15-main", "manual"]},
     "load": "http://10.105.62.11:8080/",
-    "restarts": True,
     "accepted_reach": "The other units only have to run.",
 }
 UNITS = {

@@ -103,7 +103,6 @@ def test_random_ports_may_change_but_fixed_ones_in_the_same_range_must_come_back
 
 
 def test_a_service_behind_its_socket_has_come_back_after_a_crash_or_a_boot_without_any_request(site):
-    change_system(site, restarts=["web/gunicorn"])
     assert run(site, process("kill", ["gunicorn"], "web2")).faults[0].stayed_down == {}
     assert_judged(run(site, REBOOT), "comeback", "pass")
     assert "gunicorn.service" in RunMaps.read(site / "runs/latest").after.running["web2"]

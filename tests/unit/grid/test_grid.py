@@ -264,12 +264,18 @@ def test_the_promise_is_judged_under_single_failures_unless_they_are_exempt(outa
     ("keys", "message"),
     [
         ({"outage": {"exempt": ["lb/nginx"]}}, "outage.exempt: given 'lb/nginx'; allowed: lb/haproxy"),
-        ({"restarts": "db"}, "restarts: given 'db'"),
+        ({"may_stay_down": {"db": "Known."}}, "may_stay_down: given 'db'"),
     ],
 )
 def test_an_unknown_unit_or_tier_is_refused(keys, message):
     with pytest.raises(InputError, match=message):
         plan_for(site(**keys), conditions=[])
+
+
+@pytest.mark.parametrize(("restarts", "is_warned"), [(True, False), (False, True), (["web"], True)])
+def test_a_site_is_told_that_restarts_no_longer_leaves_a_unit_out(restarts, is_warned):
+    warnings = read_subject("own", site(restarts=restarts), None).warnings
+    assert any("may_stay_down" in warning for warning in warnings) == is_warned
 
 
 def test_shards_divide_the_cells_and_their_merge_has_all():

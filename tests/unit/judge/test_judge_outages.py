@@ -349,15 +349,16 @@ def test_a_fault_that_has_missed_the_holder_decides_nothing(holder, verdicts):
 @pytest.mark.parametrize(
     ("promise", "state", "verdicts"),
     [
-        ({}, "down", ["pass"]),
-        ({"restarts": True}, "down", ["fail"]),
-        ({"restarts": []}, "down", ["pass"]),
-        ({"restarts": "queue"}, "down", ["pass"]),
-        ({"restarts": "app"}, "starting", ["unknown"]),
-        ({}, "starting", []),
+        ({}, "down", ["fail"]),
+        ({"restarts": False}, "down", ["fail"]),
+        ({"restarts": "queue"}, "down", ["fail"]),
+        ({"may_stay_down": {"queue": "It is only a cache."}}, "down", ["fail"]),
+        ({"may_stay_down": {"app": "An operator starts it."}}, "down", ["pass"]),
+        ({}, "starting", ["unknown"]),
+        ({"may_stay_down": {"app": "An operator starts it."}}, "starting", []),
     ],
 )
-def test_a_unit_that_stays_down_is_always_shown_and_fails_only_under_a_promise(promise, state, verdicts):
+def test_a_unit_that_stays_down_fails_unless_it_is_accepted_by_name(promise, state, verdicts):
     plan = plan_for(application(**promise), duration="30s", conditions=[CRASH])
     look = {"event": "before_heal", "fault": "hit", "node": "app-1", "t_s": 19.9, "down": [], "starting": []}
     evidence = RunEvidence(plan, RunRecords(plan, ledger=[look | {state: plan.logs.units}]))
@@ -379,7 +380,9 @@ def test_a_restart_that_needs_systemd_to_miss_the_oom_kill_does_not_pass(
     promise, properties, is_down, verdicts
 ):
     kill = {"id": "hit", "type": "pressure", "resource": "oom", "nodes": ["app-1"], "at": "4s", "for": "16s"}
-    plan = plan_for(application(restarts=promise), duration="30s", conditions=[kill])
+    plan = plan_for(
+        application(may_stay_down={} if promise else {"app": "Known."}), duration="30s", conditions=[kill]
+    )
     (unit,) = plan.logs.units
     look = {"event": "before_heal", "fault": "hit", "node": "app-1", "t_s": 19.9, "starting": []}
     evidence = RunEvidence(plan, RunRecords(plan, ledger=[look | {"down": [unit] if is_down else []}]))

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""After a crash, the units under `restarts` come back by themselves, before the testbed starts them."""
+"""After a crash, the units come back by themselves, before the testbed starts them."""
 
 from __future__ import annotations
 
@@ -34,8 +34,7 @@ def _of_node(look: Look, promised: list[str], fault: str) -> Iterator[Judgement]
     if broken := [unit for unit in look.down if unit in promised]:
         yield Judgement(
             verdict="fail",
-            summary=f"{words(broken)} stayed down after the crash of fault {fault}, until its end. "
-            "That breaks `restarts` of system.yml.",
+            summary=f"{words(broken)} stayed down after the crash of fault {fault}, until its end.",
             title=f"restart of {words(broken)}",
             subject=broken[0],
             nodes=[look.node],
