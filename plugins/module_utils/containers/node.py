@@ -125,17 +125,12 @@ class Node:
             self._unmount_root()
             DeployedDisk(self.paths).finish()
         if not os.path.ismount(self.paths.root):
-            run(
-                [
-                    "mount",
-                    "-t",
-                    "overlay",
-                    f"overlay-{self.machine}",
-                    "-o",
-                    f"lowerdir={':'.join(images)},upperdir={self.paths.upper},workdir={self.paths.work}",
-                    str(self.paths.root),
-                ]
-            )
+            layers = f"lowerdir={':'.join(images)},upperdir={self.paths.upper},workdir={self.paths.work}"
+            # If the node has a disk of its own, only xino gives its files the device number of their folders.
+            # Without that, each file looks like a mount point. Where the kernel cannot map an inode's number,
+            # it falls back to that behaviour, and mounts all the same.
+            options = f"{layers},xino=on"
+            run(["mount", "-t", "overlay", f"overlay-{self.machine}", "-o", options, str(self.paths.root)])
 
     def replace_disk(self, images: Sequence[str]) -> None:
         """Give a node that is off its disk from before the first playbook; raises LabError or OSError."""
