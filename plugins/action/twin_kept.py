@@ -23,7 +23,7 @@ from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.records.stood_in import stood_in_lines
 from ..plugin_utils.twin.deployed_state import DeployedState
-from ..plugin_utils.twin.kept import changes_since, collection_checksums
+from ..plugin_utils.twin.kept import changes_since
 
 
 class ActionModule(TwinAction):
@@ -74,9 +74,7 @@ class ActionModule(TwinAction):
         ):
             given = f"for other hosts, networks or users than {self.lab.file} has now"
             raise InputError(Mistake("--kept", given=given, allowed="`testbed up` without it"))
-        changes = changes_since(
-            state, self.lab.checksum, collection_checksums(self.lab), list(self._with_other_images(kept))
-        )
+        changes = changes_since(state, self.lab.checksum, list(self._with_other_images(kept)))
         lines = [f"The state was deployed on {state.deployed_at or 'an unknown date'}.", *changes.values()]
         Display().display("kept      " + "\n          ".join(lines))
         boot_twin(kept, self.variables, is_monitored=True)

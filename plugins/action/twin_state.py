@@ -24,7 +24,6 @@ from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.printable import printable
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.twin import wear
-from ..plugin_utils.twin.kept import collection_checksums
 from ..plugin_utils.twin.restoring import NOT_HEALTHY, UNFINISHED, Restorer
 from ..plugin_utils.twin.running import ask_all
 from ..plugin_utils.twin.standing_in import standing_in_of
@@ -75,8 +74,7 @@ class ActionModule(TwinAction):
         if self.variables.get("testbed_is_repair") and restorer.is_current():
             return {"changed": False}
         began_s = time.monotonic()
-        collections = collection_checksums(self.lab) if self.paths == self.original else None
-        if problem := restorer.keep(collections):
+        if problem := restorer.keep():
             Display().warning(f"Every reset will run the playbooks again, as {problem}")
         wear.note_deployed_state(self.paths)
         return {"changed": True, "seconds": round(time.monotonic() - began_s, 2)}

@@ -222,12 +222,14 @@ from ..plugin_utils.cluster.description import parse_cluster
 from ..plugin_utils.cluster.folder import NAMES, is_companion, is_foreign
 from ..plugin_utils.cluster.hosts import (
     LAB_COPY,
+    STATE_DIR,
     expand,
     lab_vars,
     nested_groups,
     provider_lab_vars,
     provider_vars,
 )
+from ..plugin_utils.cluster.read_files import ReadFiles
 from ..plugin_utils.cluster.service_nodes import (
     container_problems,
     named_systems,
@@ -280,7 +282,7 @@ class InventoryModule(BaseInventoryPlugin):
     def _add_cluster(self, inventory, loader, path):
         folder, roles = path.resolve().parent, all_systems()
         data, source = read_source(path)
-        original_id = data.get("testbed_id") if isinstance(data, dict) else None
+        original = LabPaths(Path(STATE_DIR), str(data.get("testbed_id") if isinstance(data, dict) else None))
         if LAB_COPY in os.environ:
             data |= json.loads(os.environ[LAB_COPY])
         cluster, systems, fixed = read_cluster(data, source, roles, folder)
@@ -294,7 +296,8 @@ class InventoryModule(BaseInventoryPlugin):
         twin = None
         if cluster.site:
             own_roles = [roles[name] for name in systems]
-            twin = twin_lab(cluster, cluster.site, path, own_roles, str(original_id))
+            read = ReadFiles.read(original.last_deployment)
+            twin = twin_lab(cluster, cluster.site, path, own_roles, original.testbed_id, read)
         lab = {**lab_vars(cluster), **provider_lab_vars(cluster, folder), **monitoring_vars(systems)}
         lab["testbed_roles"] = {short_name(name): role_name(name) for name in systems}
         if cluster.twin and not any(system.reset for system in systems.values()):
@@ -316,8 +319,7 @@ class InventoryModule(BaseInventoryPlugin):
         in_vaults = texts_in_own_vaults(path, loader) if needs_own_vaults else ()
         hand_over(LoadedCluster(by_short_name, twin, attached, in_vaults))
         if twin:
-            secrets = LabPaths(Path(lab["testbed_state_dir"]), twin.original_id).secrets
-            lab = {**lab, SITE_VALUES: str(secrets / "values.json")}
+            lab = {**lab, SITE_VALUES: str(original.secrets / "values.json")}
         for name, value in lab.items():
             inventory.set_variable("all", name, value)
         for group in ("nodes", "observers", f"provider_{cluster.provider}"):

@@ -35,7 +35,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 changes:
-  description: What has changed since the deployment, of C(repository), C(collections) and C(image).
+  description: What has changed since the deployment, of C(repository) and C(image).
   returned: with O(state=booted)
   type: list
   elements: str

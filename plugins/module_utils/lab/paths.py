@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import os
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -129,6 +130,11 @@ class LabPaths:
     def kept(self) -> Path:
         """The deployed state of a twin that was removed with `--keep`."""
         return self.state_dir / "kept" / self.testbed_id
+
+    @property
+    def last_deployment(self) -> Path:
+        """The folder with the records of a twin's last deployment, also while its state is only kept."""
+        return self.home if os.access(self.home, os.F_OK) else self.kept
 
     @property
     def failures(self) -> Path:

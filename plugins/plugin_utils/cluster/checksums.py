@@ -14,6 +14,7 @@ import yaml
 
 from ..inputs.fields import short_name
 from .description import Cluster
+from .repository_checksum import is_litter
 from .twin_hosts import TwinLab
 
 DEPLOYED_PARTS = ("defaults", "files", "handlers", "meta", "tasks", "templates", "vars")
@@ -83,8 +84,8 @@ def _named_roles(data: Any) -> Iterator[str]:
 
 
 def _files(folder: Path, parts: Iterable[str]) -> list[Path]:
-    paths = (path for part in parts for path in sorted(folder.glob(f"{part}/**/[!.]*")))
-    return [path for path in paths if path.is_file() and path.suffix != ".pyc"]
+    paths = (path for part in parts for path in sorted(folder.glob(f"{part}/**/*")))
+    return [path for path in paths if path.is_file() and not is_litter(path.name)]
 
 
 def _files_checksum(folder: Path, paths: Iterable[Path]) -> str:

@@ -5,16 +5,20 @@
 from __future__ import annotations
 
 import os
+import time
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 from ...module_utils.stores.connection import DRIVER_PACKAGES, FOR_MYSQL_8
+from ..inputs.environment import users_environment
 from .description import Cluster
+from .read_files import Controller, ReadFiles
 from .repository_checksum import OWN_FOLDERS, repository_checksum
 from .site import Site
 
+SCHEMAS = ".testbed-schemas"
 OBSERVER_PACKAGES = ("curl", "dnsmasq-base")
 FOR_STAND_INS = "python3-cryptography"
 ALL_DRIVERS = (*DRIVER_PACKAGES.values(), FOR_MYSQL_8)
@@ -41,22 +45,49 @@ class TwinLab:
     folder: Path
     """Where the user runs Ansible."""
     checksum: str
-    """That of the user's repository."""
+    """That of the user's repository, and of whatever else its playbooks have read."""
     original_id: str
+    controller: Controller
+    stamp: str = ""
+    """The part of the checksum that comes from the `ReadFiles`."""
+    changes: Sequence[str] = ()
+    """Those of the `ReadFiles` that have changed since the last deployment."""
+    loaded_ns: int = 0
+    """When the checksum was taken."""
 
 
-def twin_lab(cluster: Cluster, site: Site, file: Path, roles: Iterable[Path], original_id: str) -> TwinLab:
-    """Return the twin in a cluster's `file`; `roles` are those of the cluster's systems."""
+def twin_lab(
+    cluster: Cluster,
+    site: Site,
+    file: Path,
+    roles: Iterable[Path],
+    original_id: str,
+    read: ReadFiles | None = None,
+) -> TwinLab:
+    """Return the twin in a cluster's `file`; `roles` are those of the cluster's systems.
+
+    `read` is what its playbooks have read so far.
+    """
+    loaded_ns = time.time_ns()
     folder = (file.resolve().parent / Path(site.twin.folder).expanduser()).resolve()
     # The testbed's project may be a subfolder of the repository, with `file` in its inventories/NAME.
     project = file.resolve().parent.parent.parent
     own_paths = [
         file.resolve(),
         *(role.resolve() / "system.yml" for role in roles),
-        *(project / name for name in OWN_FOLDERS),
+        *(top / name for top in (project, folder) for name in OWN_FOLDERS),
     ]
-    checksum = repository_checksum(folder, site.twin, own_paths)
-    return TwinLab(cluster, site, os.path.relpath(file), folder, checksum, original_id)
+    # A task may well read the user's own folder `scenarios`.
+    never_read = [path for path in own_paths if path.name != "scenarios"]
+    controller = Controller(folder, users_environment(), {*never_read, project / SCHEMAS})
+    read = read or ReadFiles()
+    changes = controller.changes_since(read)
+    stamp = read.stamp_with(changes)
+    checksum = repository_checksum(folder, site.twin, own_paths) + stamp
+    name = os.path.relpath(file)
+    return TwinLab(
+        cluster, site, name, folder, checksum, original_id, controller, stamp, list(changes), loaded_ns
+    )
 
 
 def _observer_packages(site: Site) -> Sequence[str]:

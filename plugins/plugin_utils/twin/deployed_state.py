@@ -66,8 +66,6 @@ class DeployedState(BaseModel):
     checksum: str
     """That of the user's repository."""
     deployed_at: str = ""
-    collections: dict[str, str] | None = None
-    """The checksum of each collection of the user's; None if they could not be listed."""
     hosts: dict[str, DeployedHost]
     floating_addresses: list[str] = []
     """Those that some host held."""

@@ -36,6 +36,8 @@ CAPABILITIES = (
 )  # fmt: skip
 # Flags of mount(2) and umount2(2).
 READ_ONLY, NO_DEVICES, REMOUNT, BIND, DETACH = 1, 4, 32, 4096, 2
+# Flags of fanotify_mark(2).
+ADD_MOUNT, OPENED, OF_FOLDERS, IN_CURRENT_FOLDER = 0x11, 0x20, 0x40000000, -100
 LIBC = ctypes.CDLL(None, use_errno=True)
 
 
@@ -104,12 +106,20 @@ def overlay(point: Path, layers: Path, root: Path) -> None:
         mount("seal", _below(root, point), "overlay", NO_DEVICES, options)
 
 
+def report_opens(watch: int, mounts: Sequence[Path]) -> None:
+    """Add mounts to the controller's group of fanotify, and close that. The controller notices a failure."""
+    events = ctypes.c_uint64(OPENED | OF_FOLDERS)
+    for point in mounts:
+        LIBC.fanotify_mark(watch, ADD_MOUNT, events, IN_CURRENT_FOLDER, os.fsencode(point))
+    os.close(watch)
+
+
 def _below(root: Path, path: str | Path) -> Path:
     return root / Path(path).relative_to("/")
 
 
-def build_root(request: dict[str, Any]) -> Path:
-    """Mount the seal's file system, and return its root; raises OSError."""
+def build_root(request: dict[str, Any]) -> tuple[Path, list[Path]]:
+    """Mount the seal's file system, and return its root and the places of its overlays; raises OSError."""
     layers = Path(request["layers"])
     root = layers / "root"
     layers.mkdir(0o700, exist_ok=True)
@@ -117,9 +127,11 @@ def build_root(request: dict[str, Any]) -> Path:
     mountinfo = Path("/proc/self/mountinfo").read_text(encoding="utf-8", errors="surrogateescape")
     outermost, *others = mount_points(mountinfo, request["hidden"])
     overlay(outermost, layers, root)
+    overlays = [outermost]
     for point in others:
         with contextlib.suppress(OSError):  # what takes no overlay, such as FAT or a single file, stays out
             overlay(point, layers, root)
+            overlays.append(point)
     for folder in ("/run", "/dev", *request["hidden"]):
         if _below(root, folder).is_dir():
             mount("seal", _below(root, folder), "tmpfs", options="mode=755")
@@ -127,7 +139,7 @@ def build_root(request: dict[str, Any]) -> Path:
     _mount_kernel_files(root)
     _below(root, INSIDE).mkdir()
     mount(request["shared"], _below(root, INSIDE), flags=BIND)
-    return root
+    return root, overlays
 
 
 def _mount_devices(dev: Path) -> None:
@@ -181,7 +193,10 @@ def main(request_file: str) -> None:
     # The shell stays the first process, which collects orphans; its end kills all that remain.
     command = [*unprivileged, "/bin/sh", "-c", '"$@"; exit $?', "seal", *request["command"]]
     try:
-        change_root(build_root(request))
+        root, overlays = build_root(request)
+        change_root(root)
+        if request["watch"] is not None:
+            report_opens(request["watch"], overlays)
         for path, name in request["replaced"].items():
             replace_file(Path(path), INSIDE / name)
         os.chdir(request["folder"])

@@ -17,6 +17,8 @@ from typing import Any
 
 from ...module_utils.lab.command import CommandFailed, LabError, run
 from ...module_utils.lab.paths import LabPaths
+from ..cluster.read_files import ReadFiles
+from ..cluster.repository_checksum import files_below
 from ..cluster.twin_hosts import TwinLab
 from ..inputs.arguments import LOGIN_PROMPT_OPTIONS
 from ..inputs.printable import printable
@@ -39,6 +41,7 @@ from .download_gate import Ask
 from .inputs import Inputs, stored
 from .inventory import is_list_of_hosts
 from .kernel_limits import beyond_containers
+from .read_watch import ReadWatch, watching_reads
 from .refusals import Refusal, advise
 from .seal import Seal, open_seal
 from .secret_stand_in import (
@@ -62,6 +65,10 @@ ENVIRONMENT = {
     "ANSIBLE_NO_TARGET_SYSLOG": "true",  # runs store the nodes' logs, which would have the tasks' arguments
     "PYTHONUNBUFFERED": "1",
 }
+WITHOUT_WATCH = (
+    "warning   This machine's kernel does not report which files Ansible reads (fanotify). A change to any "
+    "file of the repository causes a deployment; after one elsewhere, run `testbed up`."
+)
 # The lists then look a day old, so that a task which has added a source does not skip its own update.
 REFRESH_APT_LISTS = (
     "command -v apt-get > /dev/null || exit 0; "
@@ -132,9 +139,10 @@ class Deployment:
             if ask:
                 _add_callback(seal, late_answers)
             self._refresh_apt_lists(show)
-            status = seal.run(
-                self._command(seal, Playbook(twin.playbooks)), self.lab.folder, environment, show
-            )
+            command = self._command(seal, Playbook(twin.playbooks))
+            with watching_reads() as watch:
+                status = seal.run(command, self.lab.folder, environment, show, watch=watch.descriptor)
+            self._record_reads(watch, show)
             tasks = self._tasks(seal)
             handlers = parse_handlers(seal.read_file(task_events.HANDLERS_FILE))
             origins = parse_origins(seal.read_file(origin_events.FILE), self.lab.folder)
@@ -147,6 +155,18 @@ class Deployment:
         return PlaybookResult(
             status, failed, blocked, bool(tasks), handlers, origins, lookups_behind(failures, lookups), tasks
         )
+
+    def _record_reads(self, watch: ReadWatch, show: Callable[[str], None]) -> None:
+        """Keep what the playbooks have read, so that the next test notices a change to any of it."""
+        if self.paths.testbed_id != self.lab.original_id:  # a copy goes with its campaign
+            return
+        opened = watch.opened
+        if not watch.is_complete(self.lab.folder):
+            show(WITHOUT_WATCH)
+            files = list(files_below(self.lab.folder))
+            opened = {*opened, *files, *(path.parent for path in files)}
+        earlier = ReadFiles.read(self.paths.home)
+        self.lab.controller.record(earlier, opened, self.lab.stamp, self.lab.loaded_ns).write(self.paths.home)
 
     def launch(
         self, playbook: Playbook, limit_s: float, must_stop: Callable[[], bool], show: Callable[[str], None]

@@ -89,7 +89,7 @@ class Restorer:
         if self.disks:
             self.disks.discard()
 
-    def keep(self, collections: dict[str, str] | None = None) -> str:
+    def keep(self) -> str:
         """Make the present state the deployed one; returns why copying has failed. Raises LabError."""
         self.discard()
         wait_until(
@@ -103,7 +103,6 @@ class Restorer:
         hosts = {name: DeployedHost.of(survey) for name, survey in surveys.items()}
         state = DeployedState(checksum=self.checksum, hosts=hosts, floating_addresses=self._held(surveys))
         state.deployed_at = datetime.now(UTC).strftime("%Y-%m-%d %H:%M UTC")
-        state.collections = collections
         if self.cartographer:
             state.site_map = replace(self.cartographer, unlisted=unlisted).sockets(WINDOW_S)
         state.without_disks = self._keep_disks(self.disks) if self.disks else ON_VMS

@@ -95,10 +95,12 @@ class Seal:
         environment: Mapping[str, str],
         show: Callable[[str], None],
         must_stop: Callable[[], bool] = never,
+        watch: int | None = None,
     ) -> int:
         """Run a command, `show` each line of its output, and return its exit status; raises LabError.
 
-        The command and all that it starts die with this process, or as soon as it `must_stop`.
+        The command and all that it starts die with this process, or as soon as it `must_stop`. What it opens
+        is reported to the descriptor of a `ReadWatch`.
         """
         request = {
             "command": list(command),
@@ -113,6 +115,7 @@ class Seal:
             "shared": str(self.shared),
             "replaced": self._replaced,
             "setpriv": shutil.which("setpriv"),
+            "watch": watch,
         }
         self.add_file("request.json", json.dumps(request))
         namespaces = [
@@ -134,6 +137,7 @@ class Seal:
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             start_new_session=True,
+            pass_fds=[] if watch is None else [watch],
         ) as child:
             try:
                 line = follow_output(child, show, must_stop)

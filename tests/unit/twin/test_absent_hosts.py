@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import parse_cluster
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.read_files import Controller
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.twin_hosts import TwinLab
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin import (
     call_watch,
@@ -42,7 +43,7 @@ def absent_of(other_hosts=("all", "!web")):
         "nodes": [{"name": "w1", "groups": ["web"], "interfaces": {"eth0": "10.0.0.5"}}],
     }
     cluster = parse_cluster(data, "cluster.yml", set())
-    lab = TwinLab(cluster, cluster.site, "cluster.yml", Path(), "", "a")
+    lab = TwinLab(cluster, cluster.site, "cluster.yml", Path(), "", "a", Controller(Path(), {}))
     return AbsentHosts(lab, inventory_of(HOSTS, GROUPS))
 
 

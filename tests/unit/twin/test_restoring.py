@@ -208,18 +208,13 @@ def test_between_episodes_the_site_must_serve_and_nothing_is_started(site):
 @pytest.mark.parametrize(
     ("now", "changes"),
     [
-        (("sum", {"a.b": "1"}, []), []),
-        (("other", {"a.b": "1"}, []), ["repository"]),
-        (("sum", {"a.b": "2"}, []), ["collections"]),
-        (("sum", {}, ["web"]), ["collections", "image"]),
-        (("sum", None, []), ["collections"]),
+        (("sum", []), []),
+        (("other", []), ["repository"]),
+        (("sum", ["web"]), ["image"]),
     ],
 )
 def test_a_kept_state_says_what_has_changed_since_its_deployment(now, changes):
-    assert (
-        list(changes_since(DeployedState(checksum="sum", hosts={}, collections={"a.b": "1"}), *now))
-        == changes
-    )
+    assert list(changes_since(DeployedState(checksum="sum", hosts={}), *now)) == changes
 
 
 COLD = Lack("app does not run on web", "web")
