@@ -14,8 +14,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.project import 
 SYSTEM = "site"
 LOAD = "http://10.107.0.10/api"
 OWNERS_LINES = {
-    "balancers": "restarts: true\n",
-    "backends": "restarts: [app/catalogue]\nno_faults_on: [gateway]\n",
+    "balancers": "",
+    "backends": "no_faults_on: [gateway]\n",
 }
 """What each site adds to the proposed `system.yml`. It is the same for all mistakes and for the control."""
 

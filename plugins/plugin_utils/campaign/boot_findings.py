@@ -8,11 +8,12 @@ from collections.abc import Iterator
 
 from ..diagnosis.diagnosis import Diagnosis
 from ..records.judgement import COLD_START
+from ..strategy.accepted_failures import accepted_reason
 from ..strategy.findings.statistics import Tally
 from ..strategy.grid.grid_results import CellResult, GridResults
 from ..strategy.grid_campaign import GridCampaign
-from ..strategy.stages.boots import BootFailure, accepted_reason
-from .grid_tables import cell_name
+from ..strategy.stages.boots import BootFailure
+from .grid_tables import cell_with_result
 from .summary import Certificate
 
 
@@ -68,7 +69,7 @@ def _certificate(cell: CellResult, sentence: str, first_s: float, seen: int) -> 
         first_s=first_s,
         seen=seen,
         cause=(),
-        cells=[f"{cell_name(cell.id)} ({cell.text})"],
+        cells=[cell_with_result(cell)],
         retried=Tally(),
         rate=Tally(),
         drawn_faults=0,

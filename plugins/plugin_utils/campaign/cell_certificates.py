@@ -14,7 +14,7 @@ from ..strategy.grid_campaign import GridCampaign
 from ..strategy.plan_words import fault_words, has_length
 from ..strategy.stages.cell_findings import CellFinding
 from .boot_findings import boot_certificates
-from .grid_tables import cell_name
+from .grid_tables import cell_with_result
 from .summary import Certificate, CertifiedFault
 
 
@@ -54,7 +54,7 @@ def _of_cell(finding: CellFinding, campaign: GridCampaign, grid: GridResults) ->
         first_s=finding.first.at_s,
         seen=finding.seen,
         cause=tuple(sorted(cause_of(plan, space))) if finding.needs_faults else (),
-        cells=[f"{cell_name(cell.id)} ({cell.text})" for cell in cells],
+        cells=[cell_with_result(cell) for cell in cells],
         lost=max((cell.lost for cell in cells), default=0),
         longest_s=max((cell.longest_s for cell in cells), default=0.0),
         retried=Tally() if finding.is_confirmed else finding.fresh,

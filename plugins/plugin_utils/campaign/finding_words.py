@@ -9,6 +9,7 @@ from collections.abc import Iterator, Sequence
 
 from ...module_utils.words import counted, listed
 from ..diagnosis.diagnosis import Diagnosis
+from ..records.judgement import OUTAGE, TWO_HOLDERS
 from ..report.words import took
 from ..strategy.findings.statistics import Tally
 from .cause_words import Row, diagnosis_rows, explaining_rows, problem_title, worst_first
@@ -45,6 +46,8 @@ def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
     if summary.is_grid and not (finding.diagnosis and finding.diagnosis.why):
         yield "why", finding.headline if finding.is_of_check else finding.sentence
     yield from diagnosis_rows(finding, folder)
+    if summary.guessed_limit and finding.kind in (OUTAGE, TWO_HOLDERS):
+        yield "limit", f"It is still the guess of `testbed new`. Set your own in {summary.guessed_limit}."
     yield from proof_rows(finding, summary)
     if (leads := finding.leads) and leads.is_clear:
         without = ", which lack a fault" * (not leads.is_same_plan)

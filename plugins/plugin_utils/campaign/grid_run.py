@@ -34,9 +34,6 @@ from .live import Live
 from .runner import Runner
 from .summary import MOST_ITEMS, Summary
 
-NOT_EXTENDED = (
-    "An outage that lasts until its fault ends (≥) is measured in full only with `attach.long_faults`."
-)
 SLOW_RESETS = "The site does not survive a boot, so each reset runs the playbooks."
 URL_RATE = 20
 """The default of a grid. It measures an outage to 50 ms, and the load is most of what a lab costs."""
@@ -210,8 +207,7 @@ class GridRun(Runner[GridCampaign]):
         )
 
     def _notes(self) -> list[str]:
-        space = self._campaign.space
-        return [*space.subject.notes, *([] if space.profile.may_extend_faults else [NOT_EXTENDED])]
+        return list(self._campaign.space.subject.notes)
 
     def _opening(self) -> list[str]:
         return [opening(self._campaign.space, self._summary, self._most_labs), *words.notes(self._summary)]

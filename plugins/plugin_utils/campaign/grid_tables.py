@@ -5,11 +5,10 @@
 from __future__ import annotations
 
 import math
-from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
-from ...module_utils.words import counted, duration, listed
+from ...module_utils.words import counted, duration
 from ..records.judgement import LOAD_FAILS, NOT_RESTARTED, NOT_WHOLE, OUTAGE, SERVER_DOWN, TWO_HOLDERS
 from ..records.kind import Kind
 from ..records.short_names import short_names
@@ -138,11 +137,19 @@ def cell_name(cell: CellId) -> str:
     return f"{cell.row.label} {column_title(cell.fault)}"
 
 
+def cell_with_result(cell: CellResult) -> str:
+    """Return a cell as a finding lists it."""
+    return f"{cell_name(cell.id)} ({cell.text})"
+
+
 def some_cells(cells: Sequence[CellResult]) -> str:
     """Return the first names of some cells, for a sentence."""
-    names = [cell_name(cell.id) for cell in cells[:SHOWN_CELLS]]
-    more = f" and {len(cells) - SHOWN_CELLS} more" if len(cells) > SHOWN_CELLS else ""
-    return f"the cells {', '.join(names)}{more}"
+    return f"the cells {_first_names([cell_name(cell.id) for cell in cells])}"
+
+
+def _first_names(names: Sequence[str]) -> str:
+    more = f" and {len(names) - SHOWN_CELLS} more" if len(names) > SHOWN_CELLS else ""
+    return ", ".join(names[:SHOWN_CELLS]) + more
 
 
 def title(summary: Summary) -> str:
@@ -153,13 +160,12 @@ def title(summary: Summary) -> str:
         else "Longest outage of each fault"
     )
     if summary.longest_outage_s is None:
-        outages = "outages not judged" if summary.reads_back else "not judged"
-        return f"{what} ({outages}: system.yml has no longest_outage)"
+        return f"{what} (no longest_outage is set)"
     return f"{what} ({duration(summary.longest_outage_s)} allowed)"
 
 
 def cell_words(cell: CellResult | None) -> str:
-    """Return the text of a cell, with the mark of a failure and what it said before."""
+    """Return the text of a cell, with its mark and what it said before."""
     if cell is None:
         return ""
     text = cell.marked_text if cell.text else NOT_TRIED
@@ -203,6 +209,8 @@ def marks(grid: GridResults) -> Iterator[str]:
         yield "✗: the cell failed twice."
     if CellState.FAILED_ONCE in states:
         yield FAILED_ONCE
+    if CellState.NOT_CHECKED in states:
+        yield "○: the cell was not checked, for the reason above."
     for kind, meaning in FAILURES.items():
         if any(kind in cell.kinds for cell in grid.cells):
             yield f"{Kind(kind).short_words}: {meaning}."
@@ -241,36 +249,51 @@ def live_lines(grid: GridResults, running: Collection[CellId]) -> list[str]:
     return [line for block in blocks for line in block.splitlines()]
 
 
-def legend(grid: GridResults) -> Iterator[str]:
-    """Yield how many cells are in each state, what the playbooks have changed, and what is impossible."""
-    counts = Counter(cell.state for cell in grid.possible)
-    parts = [f"{counts[CellState.PASSED]} passed", f"{counts[CellState.FAILED]} failed twice (✗)"]
-    if once := counts[CellState.FAILED_ONCE]:
-        parts.append(f"{once} failed once (✗?)")
-    if inconclusive := counts[CellState.INCONCLUSIVE]:
+def counts(grid: GridResults) -> str:
+    """Return how many cells have passed, have failed and were not checked, and how many lack a result."""
+    parts = [
+        f"{sum(cell.state == CellState.PASSED for cell in grid.cells)} passed",
+        f"{sum(cell.has_failed for cell in grid.cells)} failed",
+        f"{sum(cell.is_unchecked for cell in grid.cells)} not checked",
+    ]
+    if inconclusive := len(grid.unanswered) - len(grid.untried):
         parts.append(f"{inconclusive} inconclusive")
-    if unchecked := counts[CellState.NOT_CHECKED]:
-        parts.append(f"{unchecked} not fully checked")
+    if grid.untried:
+        parts.append(f"{len(grid.untried)} not tried")
+    return f"{counted(len(grid.cells), 'cell')}: {', '.join(parts)}."
+
+
+def unchecked_reasons(cell: CellResult) -> list[str]:
+    """Return why a cell was not checked, or what its rehearsal has left open."""
+    return [f"{cell.detail.removesuffix('.')}."] if cell.state == CellState.NOT_POSSIBLE else cell.notes
+
+
+def _unchecked_lines(grid: GridResults) -> Iterator[str]:
+    """Yield each reason once, with its cells. A whole column that the cluster refuses has only its title."""
+    by_reason: dict[str, list[str]] = {}
+    shown = {cell.id.fault for cell in grid.possible}
+    for cell in grid.cells:
+        name = cell_name(cell.id) if cell.id.fault in shown else column_title(cell.id.fault)
+        for reason in unchecked_reasons(cell):
+            by_reason.setdefault(reason, []).append(name)
+    for reason, names in by_reason.items():
+        yield f"Not checked: {_first_names(list(dict.fromkeys(names)))}: {reason}"
+
+
+def legend(grid: GridResults) -> Iterator[str]:
+    """Yield how many cells are in each state and why, and what the playbooks have changed."""
+    yield counts(grid)
     if untried := grid.untried:
         minutes = math.ceil(sum(cell.takes_s for cell in untried) / 60)
-        parts.append(f"{len(untried)} not tried ({NOT_TRIED}), which would take one lab about {minutes} min")
-    yield f"{counted(len(grid.possible), 'cell')}: {', '.join(parts)}."
+        yield f"Those not tried ({NOT_TRIED}) would take one lab about {minutes} min."
     inconclusive_cells = [cell for cell in grid.cells if cell.state == CellState.INCONCLUSIVE]
     for cell in inconclusive_cells[:SHOWN_CELLS]:
         yield f"Inconclusive: {cell_name(cell.id)}: {cell.detail}"
-    for cell in grid.cells:
-        yield from (f"{cell_name(cell.id)}: {note}" for note in cell.notes)
+    yield from _unchecked_lines(grid)
     yield from grid.offers
     if grid.gap:
         yield grid.gap
     yield from change_lines(grid.cells)
-    by_reason: dict[str, list[CellResult]] = {}
-    for cell in grid.cells:
-        if cell.state == CellState.NOT_POSSIBLE:
-            by_reason.setdefault(cell.detail, []).append(cell)
-    for reason, cells in by_reason.items():
-        columns = listed(list(dict.fromkeys(column_title(cell.id.fault) for cell in cells)))
-        yield f"Left out: {columns}. This cluster refuses such a fault ({reason.removesuffix('.')})."
 
 
 def terminal_text(summary: Summary) -> str:

@@ -8,7 +8,6 @@ from ...module_utils.words import counted
 from ..records.short_names import short_names
 from ..report.words import took
 from ..site_map.words import REQUEST_PATH, flow_lines
-from ..strategy.grid.grid_results import CellState
 from . import grid_tables
 from .cause_words import problem_title, worst_first
 from .summary import Summary
@@ -33,18 +32,8 @@ def fail_sentence(summary: Summary) -> str:
 
 
 def pass_sentence(summary: Summary) -> str:
-    """Return how many cells have passed."""
-    cells = summary.grid.possible
-    which = "" if summary.selection.is_whole else " of the selected"
-    passed = sum(cell.state == CellState.PASSED for cell in cells)
-    unchecked = sum(cell.state == CellState.NOT_CHECKED for cell in cells)
-    accepted = len(cells) - passed - unchecked
-    sentence = f"{passed}{which} cells passed"
-    if unchecked:
-        sentence += f", {unchecked} could not be fully checked"
-    if accepted:
-        sentence += f", and the failures of {accepted} are accepted"
-    return f"All {sentence}." if passed == len(cells) else f"{sentence}."
+    """Return what a pass is about; the counts of the cells follow it."""
+    return "No cell has failed." if summary.selection.is_whole else "None of the selected cells has failed."
 
 
 def too_little_sentence(summary: Summary) -> str:
@@ -55,6 +44,8 @@ def too_little_sentence(summary: Summary) -> str:
         return next(iter(summary.grid.reach), "")
     if summary.grid.lack:
         return summary.grid.lack
+    if summary.grid.has_judged_no_fault:
+        return "No fault was judged."
     return "No run has passed." if summary.is_short else ""
 
 

@@ -26,6 +26,7 @@ from ..report.words import VERDICT_WORDS, took
 from . import finding_words, grid_tables, grid_words, search_words, words
 from .cause_words import FIXES, diagnosis_rows, offered_remedies, problem_title
 from .finding_file import write_finding
+from .junit_cases import junit_cases
 from .summary import RECORDS, Certificate, Summary, slug
 
 
@@ -132,11 +133,8 @@ def _fix_texts(summary: Summary) -> dict[str, str]:
 
 
 def junit_xml(summary: Summary, folder: str) -> str:
-    """Return a JUnit document with a failed case for each finding, or else one case for the search."""
-    cases: list[junit.Case] = [
-        (each.name, "fail", finding_words.finding_text(each, summary, folder)) for each in summary.findings
-    ]
-    cases = cases or [(summary.command, summary.verdict, words.sentence(summary))]
+    """Return a JUnit document with the cases of a grid or a search."""
+    cases = junit_cases(summary, folder)
     properties = {"run": summary.run, "seed": summary.seed, "verdict": summary.verdict}
     output = words.terminal_text(summary, folder)
     return junit.document(

@@ -134,6 +134,7 @@ class Runner(ABC, Generic[OwnCampaign]):
         summary.workloads = list(space.subject.workloads)
         summary.measured = self._campaign.measuring.words
         summary.longest_outage_s = space.subject.longest_outage_s
+        summary.guessed_limit = space.subject.guessed_limit
         summary.resets_system = space.profile.resets_system
         summary.runs_commands = space.subject.parsed.workload.runs_commands
         if summary.runs_commands:

@@ -282,6 +282,8 @@ class Summary(BaseModel):
     """What a grid is compared with."""
     fails_only_if_worse: bool = False
     longest_outage_s: Amount | None = None
+    guessed_limit: str = ""
+    """The file and the line of that limit, if it still is the one that `testbed new` has guessed."""
     promised: Annotated[list[str], Field(max_length=MOST_ITEMS)] = []
     """The variants under which a pass must have judged that promise."""
     findings: Annotated[list[Certificate], Field(max_length=MOST_ITEMS)] = []
@@ -347,8 +349,8 @@ class Summary(BaseModel):
     def is_short(self) -> bool:
         """Whether it has tried too little for a pass."""
         is_missing = bool(self.missing_variants or self.missing_cells or self.unjudged or self.grid.lack)
-        is_shallow = self.is_grid and self.grid.is_shallow
-        return self.totals.passed < max(self.min_episodes, 1) or is_missing or is_shallow
+        says_too_little = self.is_grid and (self.grid.is_shallow or self.grid.has_judged_no_fault)
+        return self.totals.passed < max(self.min_episodes, 1) or is_missing or says_too_little
 
     @property
     def unseen(self) -> list[str]:

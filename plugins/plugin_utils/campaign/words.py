@@ -15,7 +15,7 @@ from ..manual import guide_lines
 from ..strategy.outcome import SeenCheck
 from ..strategy.space import Space
 from ..twin.failed_units import sentences_on
-from . import grid_words, search_words
+from . import grid_tables, grid_words, search_words
 from .finding_words import finding_text, in_order
 from .summary import RECORDS, OpenHang, Summary
 
@@ -73,7 +73,11 @@ def notes(summary: Summary) -> list[str]:
 
 
 def sentence(summary: Summary) -> str:
-    """Return the verdict's reason."""
+    """Return the verdict's reason. That of a grid ends with the counts of its cells."""
+    return f"{_reason(summary)} {grid_tables.counts(summary.grid)}" if summary.is_grid else _reason(summary)
+
+
+def _reason(summary: Summary) -> str:
     own = _own_words(summary)
     if summary.findings:
         return own.fail_sentence(summary)
@@ -123,9 +127,9 @@ def excuses(summary: Summary) -> list[str]:
 
 def remarks(summary: Summary) -> Iterator[str]:
     """Yield why a campaign with findings ended early, or what one without any is worth."""
-    if summary.unseen and sentence(summary) != _unseen_sentence(summary):
+    if summary.unseen and _reason(summary) != _unseen_sentence(summary):
         yield _unseen_sentence(summary)
-    yield from (line for line in summary.grid.reach if line != sentence(summary))
+    yield from (line for line in summary.grid.reach if line != _reason(summary))
     yield from summary.boot_notes
     yield from sentences_on(summary.failed_units)
     yield from (suspect.words for suspect in summary.suspects)
@@ -152,12 +156,14 @@ def terminal_text(summary: Summary, folder: str) -> str:
     """Return the results for a terminal."""
     verdict = f"{summary.scenario}  seed {summary.seed}  verdict {summary.verdict.upper()}"
     findings = [finding_text(finding, summary, folder) for finding in in_order(summary)]
-    passed = [sentence(summary)] if summary.verdict == "pass" else []
+    passed = [sentence(summary)] if summary.verdict == "pass" and not summary.is_grid else []
+    # A command that fails ends with this sentence anyway, as its error.
+    last = [sentence(summary)] if summary.is_grid and not summary.status else []
     excused = [f"{line} The report lists them." for line in excuses(summary)[:1]]
     parts = [
         *_own_words(summary).blocks(summary, findings),
         *(hang_text(hang, folder) for hang in summary.hangs[:SHOWN_HANGS]),
         "\n".join([*passed, *remarks(summary), *excused, *inherited(summary)]),
-        "\n".join([verdict, *guide_lines(summary.verdict), f"report  {folder}/report.html"]),
+        "\n".join([verdict, *guide_lines(summary.verdict), f"report  {folder}/report.html", *last]),
     ]
     return "\n\n".join(filter(None, parts))

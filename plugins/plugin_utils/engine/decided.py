@@ -48,9 +48,8 @@ def allowed_outage_s(plan: Plan) -> float | None:
         return None
     if plan.checks.verify.paths or any(fault.power or fault.is_of_controller for fault in plan.faults):
         return None
-    return next(
-        (one.threshold for one in plan.criteria if one.name == LONGEST_OUTAGE and not one.query), None
-    )
+    of_whole_run = (one for one in plan.criteria if not (one.query or one.faults))
+    return next((one.threshold for one in of_whole_run if one.name == LONGEST_OUTAGE), None)
 
 
 def is_decided(samples: Sequence[Sample], allowed_s: float, healed_s: float) -> bool:

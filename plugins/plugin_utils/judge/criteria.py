@@ -144,7 +144,9 @@ def evaluate(wanted: PlannedCriterion, evidence: Evidence) -> JudgedCriterion:
     if criterion is None:  # the plan was compiled by another version
         allowed = ", ".join(sorted(all_criteria()))
         return _judged(wanted, "", Measurement(None, f"Unknown criterion {name!r}; allowed: {allowed}."))
-    measured = criterion.measure(evidence)
+    measured = (
+        measures.longest_outage(evidence, wanted.faults) if wanted.faults else criterion.measure(evidence)
+    )
     if evidence.incomplete and criterion.final and measured.value is not None:
         measured = _shortened(measured, name, evidence)
     elif evidence.incomplete:

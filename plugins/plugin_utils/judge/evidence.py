@@ -13,8 +13,9 @@ from ...module_utils.agent.ledger import AFTER_LOAD, ASKED_AGAIN
 from ..records.columns import Columns, to_columns
 from ..records.judgement import Judgement
 from ..records.ledger_entry import Entry
-from ..records.outage import Holding, ServingAgain
+from ..records.outage import Holding, Outage, ServingAgain
 from ..records.plan import Plan
+from ..records.plan_criteria import PlannedCriterion
 from ..records.results import JudgedCheck, JudgedFault, MachineLoad, SteadyStates
 from ..records.run_records import RunRecords
 from ..records.run_state import AskedAgain
@@ -28,7 +29,7 @@ from .load_proof import shortened
 from .machine import machine_load
 from .measured import switched_off
 from .outage_periods import Period
-from .outages import Outages, find_outages
+from .outages import Outages, find_outages, outages_of_faults
 from .parts import final_part
 from .playbooks import harmless_cpu_s, playbook_proof
 from .rehearsals import rehearsal_proof
@@ -105,6 +106,17 @@ class RunEvidence:
     def outages(self) -> Outages:
         """The outages that the load has met."""
         return find_outages(self.plan, self.columns, self.faults)
+
+    def outages_under(self, wanted: PlannedCriterion) -> list[Outage]:
+        """Return the outages to which a `longest_outage` applies."""
+        if not wanted.faults:
+            return self.outages.found
+        return outages_of_faults(wanted.faults, self.outages.found, self.plan, self.faults)
+
+    @property
+    def is_of_search(self) -> bool:
+        """Whether a campaign has drawn the plan, so that nothing depends on measuring its outages in full."""
+        return bool(self.records.run.get("episode") and not self.records.run.get("is_cell"))
 
     @cached_property
     def serving_again(self) -> ServingAgain | None:

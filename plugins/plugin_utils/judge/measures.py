@@ -21,7 +21,7 @@ from ..records.run_records import RunRecords
 from .cut_members import noticed_s
 from .measured import Windows, first_gap, series_named, worst_value
 from .outage_periods import held_up
-from .outages import find_outages, requests_of
+from .outages import find_outages, outages_of_faults, requests_of
 
 COMPARISONS: dict[str, Callable[[float, float], bool]] = {
     ">=": operator.ge,
@@ -86,24 +86,33 @@ def system_availability(evidence: Evidence) -> Measurement:
     return Measurement(share, doubt=doubt, worst_case=by_time)
 
 
-def longest_outage(evidence: Evidence) -> Measurement:
-    """Seconds of the longest outage, during a fault or not."""
+def longest_outage(evidence: Evidence, fault_ids: Sequence[str] = ()) -> Measurement:
+    """Seconds of the longest outage of some faults, or else of the whole run.
+
+    A scenario that only inherits the limit need not have faults that outlast it. So an outage that one of
+    `fault_ids` ends with its heal leaves no doubt.
+    """
     outages = find_outages(evidence.plan, evidence.columns, evidence.faults)
     if outages.unmeasured:
         return Measurement(None, f"Outages cannot be measured: {outages.unmeasured}.")
-    if not outages.found:
+    found = outages.found
+    if fault_ids:
+        found = outages_of_faults(fault_ids, found, evidence.plan, evidence.faults)
+    if not found:
         return Measurement(0.0)
-    longest = max(outages.found, key=lambda outage: outage.proved_s)
-    measured = Measurement(longest.proved_s, example=_outage_words(longest), shown=longest.least_s)
-    if cut_short := next((outage for outage in outages.found if outage.is_cut_short), None):
+    longest = max(found, key=lambda outage: outage.proved_s)
+    measured = Measurement(longest.proved_s, example=outage_words(longest), shown=longest.least_s)
+    unended = (outage for outage in found if outage.until_end or (outage.until_heal and not fault_ids))
+    if cut_short := next(unended, None):
         what = "load" if cut_short.until_end else "fault"
-        return replace(measured, doubt=f"{_outage_words(cut_short)} Let the {what} outlast longest_outage.")
-    vaguest = max(outages.found, key=lambda outage: outage.length_s)
-    doubt = f"{_outage_words(vaguest)} Users who wait for answers cannot tell more; use a URL or a rate."
+        return replace(measured, doubt=f"{outage_words(cut_short)} Let the {what} outlast longest_outage.")
+    vaguest = max(found, key=lambda outage: outage.length_s)
+    doubt = f"{outage_words(vaguest)} Users who wait for answers cannot tell more; use a URL or a rate."
     return replace(measured, doubt=doubt, worst_case=vaguest.length_s)
 
 
-def _outage_words(outage: Outage) -> str:
+def outage_words(outage: Outage) -> str:
+    """Return a sentence on the length of an outage, and on the faults that it met."""
     words = f"An outage of {outage.words} began at {outage.from_s:.1f} s"
     if outage.began_before:
         words += f", before fault {listed(outage.during)}"

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 
 import numpy as np
@@ -215,6 +215,30 @@ def _follows_heal(period: Period, window: tuple[float, float], planned_end_s: fl
     from_s, to_s = window
     heal_s = max(min(to_s, planned_end_s) - EDGE_S, from_s + EDGE_S)
     return to_s <= period.from_s or (heal_s <= period.from_s and to_s < period.to_s)
+
+
+def outages_of_faults(
+    ids: Collection[str], outages: Sequence[Outage], plan: Plan, faults: Sequence[JudgedFault]
+) -> list[Outage]:
+    """Return the outages that began under some faults or after them, each until any other fault starts."""
+    applied = [fault for fault in faults if fault.applied_s is not None]
+    starts = sorted((_earliest_effect_s(fault, plan), fault.id) for fault in applied)
+    own = []
+    for outage in outages if starts else ():
+        # A fault also delays the requests that were due just before it.
+        began_s = outage.from_s + plan.outage.slow_s + EDGE_S
+        _start_s, cause = max((start for start in starts if start[0] <= began_s), default=starts[0])
+        if cause not in ids:
+            continue
+        others_s = (start_s for start_s, name in starts if name not in ids and start_s > began_s)
+        to_s = min(others_s, default=math.inf)
+        if to_s < outage.to_s:
+            proved_s = min(outage.proved_s, round(to_s - outage.from_s, 3))
+            ended = {"to_s": to_s, "proved_s": proved_s, "until_heal": True, "until_end": False}
+            own.append(outage.model_copy(update=ended))
+        else:
+            own.append(outage)
+    return own
 
 
 def _heal_helps(fault: JudgedFault, plan: Plan) -> bool:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ..records.judgement import Doubt, Judgement, Symptom, note, of_part
+from ..records.judgement import Judgement, Symptom, left_open, of_part
 from ..records.plan import Plan
 from ..records.results import DownServer, JudgedRecovery
 from .evidence import RunEvidence
@@ -30,4 +30,4 @@ def not_recovered(kind: str, summary: str, nodes: Sequence[str], plan: Plan) -> 
 def unchecked(summary: str) -> Judgement:
     """Return that a part of the recovery could not be checked."""
     part = JudgedRecovery(kind=UNCHECKED, verdict="pass", reason=summary)
-    return note(summary, Doubt.NOT_CHECKED).model_copy(update={"part": part})
+    return left_open(summary).model_copy(update={"part": part})

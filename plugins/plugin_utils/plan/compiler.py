@@ -26,6 +26,7 @@ from .client_options import operations_of, planned_options, wrong_client_options
 from .faults import compile_faults
 from .holders import named_holders, with_all_holders
 from .load import compile_load, default_criteria, load_problems
+from .outage_limits import inherited_criteria, planned_takeovers
 from .own_load import own_load_problems
 from .promises import (
     naming_problems,
@@ -39,6 +40,9 @@ from .serving_again import planned_serving_again
 from .site import planned_site, site_problems
 from .tolerance import damaged_systems, expected_steps, replica_groups
 from .value_size import value_size_problems
+
+OF_ERRORS = ("error_rate", "system_availability")
+"""The criteria with which a scenario says itself how many requests may fail."""
 
 
 def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> dict[str, Any]:
@@ -79,6 +83,10 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
         }
     if logs["errors"] and logs["nodes"]:
         criteria.setdefault("log_errors", 0)
+    if not faults and _sends_requests(scenario, cluster) and criteria.keys().isdisjoint(OF_ERRORS):
+        criteria["error_rate"] = default_criteria(load)["error_rate"]
+    planned_criteria = [planned_criterion(name, given) for name, given in criteria.items()]
+    planned_criteria += inherited_criteria(scenario, faults, cluster)
     window_s = scenario.recovery_window
     outage = outage_of(scenario, cluster)
     plan = {
@@ -102,11 +110,7 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
         "faults": faults,
         "load": load,
         "find_limit": planned_criterion(limit, bound) if limit else None,
-        "criteria": at_interval(
-            (planned_criterion(name, given) for name, given in criteria.items()),
-            "query",
-            cluster.scrape_interval_s,
-        ),
+        "criteria": at_interval(planned_criteria, "query", cluster.scrape_interval_s),
         "steady_state": at_interval(
             (state.planned() for state in scenario.steady_state), "promql", cluster.scrape_interval_s
         ),
@@ -123,6 +127,7 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
         **({"holders": holders} if holders else {}),
         **({"site": site} if site else {}),
         **({"restarts": restarts} if (restarts := promised_restarts(scenario.system, cluster)) else {}),
+        **({"takeovers": ids} if (ids := planned_takeovers(scenario, faults, cluster)) else {}),
         **({} if scenario.excuse_starvation else {"excuse_starvation": False}),
         **({"expect": scenario.expect} if scenario.expect else {}),
         **({"jobs": sorted(cluster.jobs)} if cluster.jobs else {}),
@@ -132,7 +137,8 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
             "rate_share": scenario.workload.minimum_rate_share,
         },
     }
-    if promise := planned_serving_again(plan, single_points(scenario.system, cluster)):
+    times_s = single_points(scenario.system, cluster, has_limit=scenario.outage.longest is not None)
+    if promise := planned_serving_again(plan, times_s):
         plan["serving_again"] = promise
     if problems := [*plan_problems(plan, cluster), *missing_metrics(plan, cluster)]:
         raise scenario.source(scenario_id).refused(problems)
@@ -142,6 +148,12 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
         monitor["series"] = []
     backends = [name for name in cluster.members(scenario.system) if name not in endpoints]
     return {**plan, "monitor": monitor, **({"backends": backends} if backends else {})}
+
+
+def _sends_requests(scenario: Scenario, cluster: ClusterView) -> bool:
+    """Return whether the load is the system's own URLs. A command may fail as part of its work."""
+    loads = promises_of(scenario.system, cluster).named_loads.values()
+    return scenario.workload.runs_commands and any(load.url for load in loads)
 
 
 def _with_default_clients(scenario: Scenario, cluster: ClusterView) -> Scenario:

@@ -12,7 +12,7 @@ from ...module_utils.cluster_view import ClusterView
 from ...module_utils.mistake import Mistake, mistakes_in
 from ..images.shared_volumes import sharing_notes
 from ..inputs.validation import no_effect
-from ..records.plan_criteria import PlannedOutage
+from ..records.plan_criteria import UNSTATED_LIMIT_S, PlannedOutage
 from ..scenario.scenario import Scenario
 from ..system.outage import planned_outage
 from ..system.promises import ACKNOWLEDGED, URL, Check, LoadAndPromises, load_key
@@ -103,12 +103,23 @@ def exempt_units(system: str, cluster: ClusterView) -> dict[str, list[str]]:
     return cluster.layout(system).units_named("outage.exempt", promises_of(system, cluster).outage.exempt)
 
 
-def single_points(system: str, cluster: ClusterView) -> dict[str, float]:
-    """Return the seconds within which each single point of failure must serve again; raises ValueError."""
+def single_points(system: str, cluster: ClusterView, has_limit: bool = False) -> dict[str, float]:
+    """Return the seconds within which each single point of failure must serve again; raises ValueError.
+
+    The only host of a service is one too, unless `longest_outage` promises that any host may be lost. It
+    also does so if a scenario `has_limit`.
+    """
+    promises = promises_of(system, cluster)
+    layout = cluster.layout(system)
     by_node: dict[str, float] = {}
-    for name, within_s in promises_of(system, cluster).single_points.items():
-        for node in cluster.layout(system).nodes_named("single_points", [name]):
+    for name, within_s in promises.single_points.items():
+        for node in layout.nodes_named("single_points", [name]):
             by_node[node] = min(within_s, by_node.get(node, within_s))
+    has_no_limit = not has_limit and promises.longest_outage is None
+    if has_no_limit and promises.shows_outages and is_application(system, cluster):
+        for service in layout.services:
+            if len(service.nodes) == 1:
+                by_node.setdefault(service.nodes[0], UNSTATED_LIMIT_S)
     return by_node
 
 

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ...module_utils.fault import fault_class
-from ..records.plan_criteria import LONGEST_OUTAGE
+from ..records.plan_criteria import LONGEST_OUTAGE, UNSTATED_LIMIT_S
 from ..records.plan_site import CALM_S
 
 
@@ -20,12 +20,15 @@ def planned_serving_again(plan: Mapping[str, Any], single_points: Mapping[str, f
     last = max(plan["faults"], key=lambda fault: fault["end_s"], default=None)
     if last is None or not (last["nodes"] or last.get("power")) or "site" not in plan:
         return {}
-    nodes = [node for node in last["targets"] if node in single_points]
-    if not nodes or any(criterion["name"] == LONGEST_OUTAGE for criterion in plan["criteria"]):
+    times_s = {node: single_points[node] for node in last["targets"] if node in single_points}
+    if not times_s and len(last.get("power", ())) > 1:  # as in a cold start, no host is left to take over
+        times_s = dict.fromkeys(last["targets"], UNSTATED_LIMIT_S)
+    limits_whole_run = any(one["name"] == LONGEST_OUTAGE and "faults" not in one for one in plan["criteria"])
+    if not times_s or limits_whole_run:
         return {}
-    within_s = max(single_points[node] for node in nodes)
+    within_s = max(times_s.values())
     is_aimed_later = "where" in last or "when" in last or "until" in last
     may_stay_down = fault_class(last["type"]).damage_may_last(last["params"])
     if is_aimed_later or may_stay_down or plan["duration_s"] < last["end_s"] + within_s + CALM_S:
         return {}
-    return {"fault": last["id"], "nodes": nodes, "within_s": within_s}
+    return {"fault": last["id"], "nodes": list(times_s), "within_s": within_s}

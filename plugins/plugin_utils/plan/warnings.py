@@ -10,14 +10,13 @@ from typing import Any
 from ...module_utils.cluster_view import ClusterView
 from ...module_utils.mistake import Mistake
 from ...module_utils.words import listed
-from ..inputs.validation import as_duration, word
+from ..inputs.validation import word
 from ..records.anomaly_kinds import KINDS
-from ..records.plan_criteria import LONGEST_OUTAGE
 from ..scenario.scenario import Scenario
 from ..scenario.workload import MOST_USERS
 from .holders import with_all_holders
 from .load import generator_hosts
-from .promises import promises_of, system_caveats, unused_promises
+from .promises import system_caveats, unused_promises
 from .unused import unused_parts
 
 
@@ -40,13 +39,6 @@ def plan_warnings(plan: dict[str, Any], cluster: ClusterView) -> Iterator[str]:
     system = plan["scenario"]["system"]
     yield from dict.fromkeys([*cluster.warnings.get(system, ()), *system_caveats(cluster)])
     yield from unused_promises(system, cluster)
-    allowed_s = promises_of(system, cluster).longest_outage
-    is_judged = any(criterion["name"] == LONGEST_OUTAGE for criterion in plan["criteria"])
-    if allowed_s is not None and plan["faults"] and not is_judged:
-        yield (
-            "The longest_outage of system.yml is for grids and searches. To judge the outages of this run, "
-            f"add `longest_outage: {as_duration(allowed_s)}` to its success_criteria."
-        )
     options = {name for part in plan["load"] for client in part["clients"] for name in client["options"]}
     if options and not cluster.checks_client_options(system):
         yield (

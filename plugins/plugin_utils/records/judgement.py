@@ -121,6 +121,8 @@ class Judgement(BaseModel):
     kinds: list[str] = []
     """The key of each `Kind` of its failure, the gravest first."""
     doubt: Doubt | None = None
+    is_open: bool = False
+    """Whether it is a note that a promise was not measured or is waived. A cell is then not checked."""
     symptom: Symptom | None = None
     signal: str | None = None
     excuse: Excuse | None = None
@@ -154,6 +156,11 @@ def undecided(summary: str, doubt: Doubt = Doubt.UNDECIDED) -> Judgement:
 def note(summary: str, doubt: Doubt | None = None) -> Judgement:
     """Return a judgement that is shown with the verdict, but does not change it."""
     return Judgement(verdict="pass", summary=summary, doubt=doubt)
+
+
+def left_open(summary: str) -> Judgement:
+    """Return a note that a promise could not be measured in this run, or that the user has waived it."""
+    return Judgement(verdict="pass", summary=summary, doubt=Doubt.NOT_CHECKED, is_open=True)
 
 
 def of_part(part: Any, title: str, **fields: Any) -> Judgement:

@@ -105,6 +105,8 @@ class Plan(Strict):
     restarts: dict[Name, list[Name]] = Field(default={})
     """By node, the units that must come back by themselves after a crash."""
     serving_again: PlannedServingAgain | None = None
+    takeovers: list[str] = Field(default=[])
+    """The ids of the faults that no outage may outlast, in a site without `longest_outage`."""
     excuse_starvation: bool = True
     expect: str = ""
     backends: list[str] = Field(default=[])

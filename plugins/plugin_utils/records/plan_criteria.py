@@ -12,6 +12,10 @@ from ..inputs.fields import Query, Strict
 from .plan_values import Bounded, Seconds
 
 LONGEST_OUTAGE = "longest_outage"
+FAILING_BACK_S = 6.0
+"""A unit needs some time after a fault before it takes its work back, which may cause a further outage."""
+UNSTATED_LIMIT_S = 120.0
+"""Where the user has given no limit, another host must take over, or the site be back, within this time."""
 
 
 class PlannedOutage(Strict):
@@ -29,6 +33,8 @@ class PlannedCriterion(Strict):
     comparison: Literal[">=", "<=", ">", "<", "=="]
     query: Query = None
     unit: str = ""
+    faults: list[str] = Field(default=[])
+    """For the `longest_outage` of a system: the ids of the faults that it covers. Empty for a whole run."""
 
 
 class PlannedSteadyState(Bounded):

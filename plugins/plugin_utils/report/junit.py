@@ -59,7 +59,7 @@ def suite(
     for title, verdict, reason in cases:
         case = ElementTree.SubElement(element, "testcase", classname=name, name=_clean(title), time="0.000")
         if verdict == "skipped":
-            ElementTree.SubElement(case, "skipped")
+            ElementTree.SubElement(case, "skipped").text = _clean(reason)
         elif verdict != "pass":
             kind = "failure" if verdict == "fail" else "error"
             note = ElementTree.SubElement(case, kind, type=verdict, message=_clean(reason))

@@ -19,7 +19,7 @@ from ..inputs.hand_written import HandWritten
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Source, parse_model
 from ..records.plan import RECOVERY_WINDOW_S
-from ..system.outage import OutageDefinition
+from ..system.outage import ScenarioOutage
 from .conditions import Broken, Condition
 from .expectation import expected_kind
 from .locustfile import read_locustfile
@@ -89,8 +89,8 @@ class Scenario(HandWritten):
     """How long requests must keep succeeding after a fault, for
     [`recovery_time`](criteria.md#how-they-are-measured).
     """
-    outage: OutageDefinition = Field(default_factory=OutageDefinition)
-    """What counts as an outage.
+    outage: ScenarioOutage = Field(default_factory=ScenarioOutage)
+    """What counts as an outage, and how long one may last.
     Default: that of `system.yml`
     """
     abort_conditions: list[AbortCondition] = Field(default=[])

@@ -14,6 +14,7 @@ from ...module_utils.services import ACTIVE, STANDBY, PeerGroup
 from ..plan.promises import load_hosts, promises_of
 from ..plan.site import peer_groups
 from ..records.site_map import SiteMap
+from ..site_map.reach import unreached
 from ..site_map.roles import Kind, Roles, roles_of
 from .profile import Profile
 from .subject import Subject
@@ -85,6 +86,11 @@ class Services:
         return {
             node for group in self.groups if self.roles_in(group).kind == Kind.HIDDEN for node in group.nodes
         }
+
+    @cached_property
+    def unreached(self) -> list[PeerGroup]:
+        """The units that no request reaches; none if the map cannot tell."""
+        return unreached(self.site_map, self.groups) if self.site_map else []
 
     def having_seen(self, connections: Iterable[Pair]) -> Services:
         """Return the services with further connections, except for those between spared nodes."""

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections import deque
+from collections.abc import Callable
 from statistics import median_low
 
 from .fault_plan import FaultPlan
@@ -27,7 +28,8 @@ class Budget:
     A run that fails may take much longer, as it waits for a system that does not come back.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, spare_ms: Callable[[FaultPlan], int] = lambda _plan: 0):
+        self._spare_ms = spare_ms
         self.spent_s = 0.0
         self.playbook_s = 0.0
         """How long a twin's playbooks take; 0 if that is not known."""
@@ -44,7 +46,7 @@ class Budget:
         if has_full_wait and episode.trial.purpose != "measure":  # which may also have deployed the system
             self._waits_s |= dict.fromkeys(episode.outcome.failures, self.overrun_s(episode))
         if episode.took_s and not episode.outcome.failures:
-            overhead_s = episode.took_s - episode.plan.duration_ms / 1000
+            overhead_s = episode.took_s - self._load_s(episode.plan)
             self._overheads_s.append(max(overhead_s, 0.0))
             if not episode.follows and overhead_s > 0:
                 self._overheads_after_reset_s.append(overhead_s)
@@ -52,7 +54,11 @@ class Budget:
 
     def cost_s(self, plan: FaultPlan) -> float:
         """Estimate for how long a plan will keep a lab busy."""
-        return plan.duration_ms / 1000 + median_low(self._overheads_s)
+        return self._load_s(plan) + median_low(self._overheads_s)
+
+    def _load_s(self, plan: FaultPlan) -> float:
+        """Return the duration of a plan, without the part that its load seldom needs."""
+        return (plan.duration_ms - self._spare_ms(plan)) / 1000
 
     @property
     def reset_s(self) -> float:

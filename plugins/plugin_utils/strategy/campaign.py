@@ -9,6 +9,7 @@ from abc import ABC, abstractmethod
 from collections import Counter
 from collections.abc import Sequence
 from copy import copy
+from functools import partial
 from typing import Any
 
 from .budget import Budget
@@ -16,6 +17,7 @@ from .chains import Chains
 from .episode_scenario import scenario_of
 from .grid.grid_results import MAX_CELLS, GridResults
 from .promised_faults import judges_outage
+from .single_points import spare_ms
 from .space import Space
 from .stages.accepting import Accepting
 from .stages.calls import Calls
@@ -52,7 +54,7 @@ class Campaign(ABC):
         self.totals = Totals()
         self.hangs = Hangs()
         self.accepting = Accepting(self.space)
-        self._budget = Budget()
+        self._budget = Budget(partial(spare_ms, space=self.space))
         self._chains = Chains()
         self._episode_number = 0
 

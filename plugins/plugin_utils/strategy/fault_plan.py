@@ -13,6 +13,14 @@ ExtraParameters = tuple[tuple[str, Any], ...]
 """The keys of a fault besides those of its variant's level, such as its crash point."""
 
 
+class CellFault(NamedTuple):
+    """One fault of a cell, without its times."""
+
+    variant: str
+    nodes: tuple[str, ...]
+    extra_parameters: ExtraParameters = ()
+
+
 class DrawnFault(NamedTuple):
     """One fault of a plan: a variant at one of its levels, on some nodes, for some time.
 

@@ -4,30 +4,37 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection
 from dataclasses import dataclass
 from itertools import pairwise
 
 from ...module_utils.cluster_view import ClusterView
-from ..plan.promises import exempt_units, promises_of
+from ...module_utils.fault_variant import AT_A_CALL, LISTS_CALLS, REHEARSALS, Cell, Variant
+from ..plan.promises import promises_of
+from ..records.plan_criteria import FAILING_BACK_S
 from .choices import Choice
-from .fault_plan import DrawnFault, FaultPlan
+from .fault_plan import FaultPlan
 from .pace import OUTLASTING_MS
 from .subject import Subject
 
-FAILING_BACK_MS = 6000
-"""The load after a fault lasts so much longer, as a unit needs some time before it takes its work back."""
+MANY_HOSTS = 9
+
+
+def is_covered(variant: Variant) -> bool:
+    """Return whether a campaign makes a variant long enough to judge its outage in full.
+
+    That goes for each column of the grid that hits one host. The other faults on one host are judged as in
+    any run (`plan/outage_limits.py`).
+    """
+    is_column = isinstance(variant, Cell) and not {AT_A_CALL, LISTS_CALLS, *REHEARSALS} & set(variant.part)
+    return variant.is_promised or (is_column and variant.count(MANY_HOSTS) == 1)
 
 
 @dataclass(frozen=True)
 class OutagePromise:
-    """No single fault may cost more than `allowed_ms`, unless it hits one of the `exempt` units of a node.
-
-    It holds under the variants that every fault-tolerant system must survive, and those named in `also`.
-    """
+    """No single fault may cost more than `allowed_ms`. `also` names further variants that it covers."""
 
     allowed_ms: int
-    exempt: Mapping[str, Sequence[str]]
     also: Collection[str]
 
     @classmethod
@@ -37,7 +44,7 @@ class OutagePromise:
             return None
         system = subject.parsed.system
         also = promises_of(system, cluster).outage.also
-        return cls(round(1000 * subject.longest_outage_s), exempt_units(system, cluster), also)
+        return cls(round(1000 * subject.longest_outage_s), also)
 
     @property
     def fault_ms(self) -> int:
@@ -47,20 +54,15 @@ class OutagePromise:
     @property
     def after_ms(self) -> int:
         """The least time from the end of such a fault to the next one, or to the end of the load."""
-        return self.allowed_ms + FAILING_BACK_MS
+        return self.allowed_ms + round(1000 * FAILING_BACK_S)
 
     def holds_under(self, choice: Choice) -> bool:
         """Return whether the promise is about a variant."""
-        return choice.variant.is_promised or self.names(choice)
+        return is_covered(choice.variant) or self.names(choice)
 
     def names(self, choice: Choice) -> bool:
         """Return whether `also` names a variant, or its type."""
         return choice.type in self.also or choice.variant.name in self.also
-
-    def is_exempt(self, fault: DrawnFault, nodes: Sequence[str]) -> bool:
-        """Return whether a fault on these nodes takes a known single point of failure away."""
-        unit = dict(fault.extra_parameters).get("unit")
-        return any(node in self.exempt and unit in (None, *self.exempt[node]) for node in nodes)
 
     def has_single_faults(self, plan: FaultPlan) -> bool:
         """Return whether each fault of a plan outlasts the allowed outage, and is far from the next."""

@@ -77,6 +77,7 @@ class Rehearsed(_Record):
     words: str
     notes: list[str] = []
     is_checked: bool = True
+    has_passed_parts: bool = False
     has_restored: bool = False
     """Whether it has restored a backup, so that its words already have the outage."""
 
@@ -100,6 +101,8 @@ class SiteFacts(_Record):
     """The largest losses of acknowledged writes."""
     lost: int = 0
     """The number of all lost writes."""
+    back_s: float | None = None
+    """How long its units took to run again after a crash or a restart."""
     stayed_down: bool = False
     """Whether a unit had not come back by itself before a heal."""
     two_holders_s: float = 0.0
@@ -176,6 +179,8 @@ class Outcome(_Record):
     """By topic, what was excused or could not be checked."""
     excuses: list[str] = []
     """The topics of the `remarks` that are about an excuse."""
+    left_open: list[str] = []
+    """A sentence on each promise that was not measured, or that the user has waived."""
     follows: str = ""
     """The name of the episode just before it in the same chain; empty after a reset."""
 

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from pydantic import BaseModel, ValidationError
+
 from ..inputs.printable import printable
 from ..judge.holdings import overlaps, unexplained
 from ..judge.machine import cannot_carry, starvation_words
@@ -14,6 +16,7 @@ from ..records.rehearsal import Status
 from ..records.results import Results
 from ..records.run_records import RunRecords
 from .calls import calls_in
+from .limits import Amount
 from .outcome import LONGEST_SENTENCE, MachineFacts, Rehearsed, SearchFacts, SeenCheck, SiteFacts
 from .real_times import real_times
 from .redeploying import Redeployed
@@ -25,6 +28,14 @@ MAX_LOSSES = 3
 MAX_NOTES = 100
 
 
+class _HitUnit(BaseModel):
+    back_s: Amount | None = None
+
+
+class _HitUnits(BaseModel):
+    units: dict[str, _HitUnit] = {}
+
+
 def site_facts(results: Results, records: RunRecords) -> SiteFacts:
     """Return what an episode showed about the site."""
     facts = SiteFacts(
@@ -33,6 +44,7 @@ def site_facts(results: Results, records: RunRecords) -> SiteFacts:
         serving_again=results.serving_again,
         losses=sorted(results.losses, key=lambda loss: -loss.count)[:MAX_LOSSES],
         lost=sum(loss.count for loss in results.losses),
+        back_s=_back_s(results, records),
         stayed_down=any(fault.stayed_down for fault in results.faults),
         two_holders_s=_two_holders_s(results, records),
         was_still_stopping=_was_still_stopping(results),
@@ -86,8 +98,27 @@ def _rehearsed(results: Results) -> Rehearsed | None:
     is_checked = not rehearsal.having(Status.NOT_CHECKED)
     has_restored = rehearsal.unsaved_s is not None
     return Rehearsed(
-        words=rehearsal.words, notes=notes[:MAX_NOTES], is_checked=is_checked, has_restored=has_restored
+        words=rehearsal.words,
+        notes=notes[:MAX_NOTES],
+        is_checked=is_checked,
+        has_restored=has_restored,
+        has_passed_parts=bool(rehearsal.having(Status.PASSED)),
     )
+
+
+def _back_s(results: Results, records: RunRecords) -> float | None:
+    """Return the time of the slowest unit, if the only fault has left it to come back by itself."""
+    if not records.plan or len(results.faults) != 1:
+        return None
+    (planned,) = records.plan.faults
+    (fault,) = results.faults
+    if planned.kind.acts_throughout(planned.params) or fault.stayed_down:
+        return None
+    try:
+        hits = [_HitUnits.model_validate(node.figures) for node in fault.evidence.nodes.values()]
+    except ValidationError:  # a node may report anything
+        return None
+    return max((unit.back_s for hit in hits for unit in hit.units.values() if unit.back_s), default=None)
 
 
 def _changed_answers(results: Results) -> str:

@@ -29,6 +29,7 @@ OF_THE_PLAN = (
 )
 """The doubts that make even a failed episode void, as it did not run its plan."""
 MOST_VIOLATED = 10
+MOST_OPEN = 10
 LONGEST_LIST = 8000
 
 
@@ -49,6 +50,8 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
         search=search_facts(results, records, may_stray),
         machine=machine_facts(results, records),
     )
+    open_notes = (judgement.summary for judgement in results.judgements if judgement.is_open)
+    outcome.left_open = [printable(summary, LONGEST_SENTENCE) for summary in open_notes][:MOST_OPEN]
     _add_failures(outcome, results)
     _add_remarks(outcome, results.judgements)
     # A server that stays down also keeps later faults from being proved. Its failure still counts.

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from ...module_utils.fault_variant import REPLACEMENT
 from .fault_plan import LEADER, DrawnFault, FaultPlan
 from .redeploying import redeploys, rehearses
 from .single_points import time_to_serve_ms
@@ -29,13 +30,24 @@ def is_requested(name: str, space: Space) -> bool:
 
 def is_exempt(fault: DrawnFault, space: Space) -> bool:
     """Return whether a fault may hit a known single point of failure."""
-    variant = space.choices[fault.variant].variant
-    if redeploys(variant) or (rehearses(variant) and variant.is_promised):  # it should take nothing away
+    if _should_harm_nothing(fault, space):
         return False
-    if time_to_serve_ms(fault.nodes, fault.extra_parameters, space):
-        return True
+    return bool(time_to_serve_ms(fault, space)) or has_accepted_outage(fault, space)
+
+
+def has_accepted_outage(fault: DrawnFault, space: Space) -> bool:
+    """Return whether `outage.exempt` names what a fault may hit."""
+    if _should_harm_nothing(fault, space):
+        return False
     nodes = list(space.cluster.endpoints(space.system)) if fault.nodes == LEADER else fault.nodes
-    return space.promise is not None and space.promise.is_exempt(fault, space.services.nodes_of(nodes))
+    unit = dict(fault.extra_parameters).get("unit")
+    exempt = (space.exempt[node] for node in space.services.nodes_of(nodes) if node in space.exempt)
+    return any(unit in (None, *units) for units in exempt)
+
+
+def _should_harm_nothing(fault: DrawnFault, space: Space) -> bool:
+    variant = space.choices[fault.variant].variant
+    return redeploys(variant) or (rehearses(variant) and REPLACEMENT not in variant.part)
 
 
 def has_promised_faults(plan: FaultPlan, space: Space) -> bool:

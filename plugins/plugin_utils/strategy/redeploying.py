@@ -9,7 +9,7 @@ time limit instead, and the episode ends when the playbooks do.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import Any, TypeGuard
 
 from pydantic import BaseModel
 
@@ -72,7 +72,7 @@ def redeploys(variant: Variant) -> bool:
     return isinstance(variant, Cell) and REDEPLOYS in variant.part
 
 
-def rehearses(variant: Variant) -> bool:
+def rehearses(variant: Variant) -> TypeGuard[Cell]:
     """Return whether a variant is one of a twin's rehearsals."""
     return isinstance(variant, Cell) and not set(variant.part).isdisjoint(REHEARSALS)
 

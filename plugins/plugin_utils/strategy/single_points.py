@@ -4,25 +4,41 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
+from ...module_utils.fault_variant import COLD, Cell
 from ...module_utils.services import PeerGroup
-from ..site_map.reach import busy_ends, unreached
+from ..plan.promises import promises_of
+from ..records.plan_criteria import UNSTATED_LIMIT_S
+from ..site_map.reach import busy_ends
 from ..site_map.roles import is_in
 from .application import Services
-from .fault_plan import LEADER, ExtraParameters
+from .fault_plan import LEADER, CellFault, DrawnFault, FaultPlan
 from .space import Space
 
 
-def time_to_serve_ms(nodes: Sequence[str], parameters: ExtraParameters, space: Space) -> int:
-    """Return within what time a fault's hosts must serve again; 0 if it hits no single point of failure."""
-    unit = dict(parameters).get("unit")
+def time_to_serve_ms(fault: DrawnFault | CellFault, space: Space) -> int:
+    """Return within what time a fault's hosts must serve again; 0 if other hosts can take over."""
+    unit = dict(fault.extra_parameters).get("unit")
     services = space.services
-    hosts = services.nodes_of(nodes) if nodes != LEADER else []
+    hosts = services.nodes_of(fault.nodes) if fault.nodes != LEADER else []
     hit = [
         host for host in hosts if host in space.single_points and not _is_replaceable(host, unit, services)
     ]
-    return round(1000 * max((space.single_points[host] for host in hit), default=0))
+    unstated_s = UNSTATED_LIMIT_S if _leaves_no_host(fault.variant, space) else 0
+    return round(1000 * max((space.single_points[host] for host in hit), default=unstated_s))
+
+
+def spare_ms(plan: FaultPlan, space: Space) -> int:
+    """Return the time to serve again that a plan allows for. Its load ends once the site serves."""
+    allowed_ms = time_to_serve_ms(plan.faults[-1], space) if plan.faults else 0
+    return allowed_ms if plan.duration_ms - plan.end_ms > allowed_ms else 0
+
+
+def _leaves_no_host(name: str, space: Space) -> bool:
+    """Return whether a variant is the grid's cold start, and `outage.also` does not limit its outage."""
+    choice = space.choices[name]
+    is_cold_start = isinstance(choice.variant, Cell) and COLD in choice.variant.part
+    is_limited = space.promise is not None and space.promise.names(choice)
+    return is_cold_start and not is_limited and promises_of(space.system, space.cluster).shows_outages
 
 
 def _is_replaceable(host: str, unit: str | None, services: Services) -> bool:
@@ -33,8 +49,7 @@ def _is_replaceable(host: str, unit: str | None, services: Services) -> bool:
     if services.site_map is None or not services.site_map.has_load:
         return False
     own = [group for group in services.groups if host in group.nodes and unit in (None, group.unit)]
-    idle = unreached(services.site_map, services.groups)
-    needed = [group for group in own if group not in idle]
+    needed = [group for group in own if group not in services.unreached]
     return bool(needed) and all(_has_stand_in(group, host, services) for group in needed)
 
 

@@ -14,7 +14,7 @@ from ...module_utils.fault_variant import AT_A_CALL, Cell
 from ...module_utils.mistake import Mistake
 from ..inputs.validation import InputError, parse_model
 from ..plan.faults import TooManyDown, first_fault_mistake
-from ..plan.promises import single_points
+from ..plan.promises import exempt_units, single_points
 from ..scenario.conditions import Condition
 from ..scenario.scenario import Scenario
 from ..scenario.search import LONGEST_EPISODE_S
@@ -81,7 +81,9 @@ class Space:
         self.has_leader = "leader" in cluster.states[self.system] and may_hit_every_server
         """Whether faults can be aimed at the leader."""
         self.promise = OutagePromise.of(subject, cluster)
-        self.single_points = single_points(self.system, cluster)
+        self.exempt = exempt_units(self.system, cluster)
+        """By host, the units whose outages the user accepts."""
+        self.single_points = single_points(self.system, cluster, has_limit=self.promise is not None)
         """By host, the seconds within which it must serve again."""
         self.choices: dict[str, Choice] = {}
         self.left_out: dict[str, str] = {}

@@ -56,6 +56,8 @@ class Subject:
     """Those from which each episode draws its load; none if the scenario sets the load."""
     longest_outage_s: float | None = None
     """The promise of the scenario, or else of `system.yml`."""
+    guessed_limit: str = ""
+    """Where `testbed new` has written that promise, unless the user has made it their own."""
 
     @property
     def draws_load(self) -> bool:
@@ -171,11 +173,16 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None, url_rate: i
     notes += system_caveats(cluster)
     warnings = [*source.warnings, *map(source.located, scenario_warnings(parsed, cluster))]
     warnings += unused_promises(parsed.system, cluster)
-    if outage_s is None and (tests.outage.also or (tests.outage.exempt and not cluster.terms)):
-        key = "outage.also" if tests.outage.also else "outage.exempt"
-        warnings.append(tests.source.located(no_effect(key, "this search judges no longest_outage")))
+    if outage_s is None and tests.outage.also:
+        warnings.append(
+            tests.source.located(no_effect("outage.also", "this search judges no longest_outage"))
+        )
     keys = {key: value for key, value in shared.items() if key not in ("search", "description", "seed")}
-    subject = Subject(name, keys, parsed, source, notes, warnings, workloads, outage_s)
+    own_s = _longest_outage_s(whole, tests)
+    if own_s != tests.longest_outage:
+        keys["outage"] = {**(keys.get("outage") or {}), "longest": f"{own_s:g}s"}
+    guessed_limit = tests.guessed_limit if own_s == tests.longest_outage else ""
+    subject = Subject(name, keys, parsed, source, notes, warnings, workloads, outage_s, guessed_limit)
     for kind in workloads or [parsed.workload.type]:
         if mix := subject.mix_for_losses(kind):
             notes.append(f"Most episodes of {kind} send only {listed(list(mix))}, so that losses show.")
@@ -198,7 +205,7 @@ def _longest_outage_s(scenario: Scenario, tests: LoadAndPromises) -> float | Non
     given = scenario.success_criteria.get(LONGEST_OUTAGE)
     if given is not None and is_built_in(LONGEST_OUTAGE, given):
         return threshold(LONGEST_OUTAGE, given)
-    return tests.longest_outage
+    return tests.longest_outage if scenario.outage.longest is None else scenario.outage.longest
 
 
 def _has_room_for(outage_s: float, search: Search) -> bool:

@@ -39,6 +39,15 @@ class OutageDefinition(HandWritten):
     """A request that takes longer than this is slow."""
 
 
+class ScenarioOutage(OutageDefinition):
+    """What a scenario changes in its system's terms for outages."""
+
+    longest: Duration | None = None
+    """The longest outage that [one fault on one host](outages.md#in-a-run) may cause.
+    Default: the `longest_outage` of `system.yml`
+    """
+
+
 class OutageTerms(OutageDefinition):
     """A system's definition, and the faults under which a search demands its `longest_outage`."""
 
@@ -47,12 +56,14 @@ class OutageTerms(OutageDefinition):
     lb/haproxy]`. Their outages are only shown, but they must recover.
     """
     also: list[Annotated[str, AfterValidator(_fault_name)]] = Field(default=[])
-    """Further fault types or variants under which `longest_outage` must hold, such as `[loss, no-cpu]`. A
-    pass needs each that the search can try.
+    """Further fault types or variants under which a search must test `longest_outage` before it can pass,
+    such as `[loss, no-cpu]`. They may also hit several hosts.
     """
 
 
 def planned_outage(of_scenario: OutageDefinition, of_system: OutageDefinition) -> PlannedOutage:
     """Return the definition of a system, with the keys that a scenario has set."""
-    chosen = of_system.model_copy(update=of_scenario.model_dump(exclude_unset=True))
+    chosen = of_system.model_copy(
+        update=of_scenario.model_dump(include={"failing", "slow"}, exclude_unset=True)
+    )
     return PlannedOutage(failing=chosen.failing, slow_s=chosen.slow)

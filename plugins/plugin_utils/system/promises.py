@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import os
 import re
 from collections.abc import Collection, Iterator
 from typing import Annotated, Any, ClassVar
@@ -19,6 +20,7 @@ from ..inputs.forms import also_takes, durations
 from ..inputs.hand_written import HandWritten, as_declared
 from ..inputs.printable import printable
 from ..inputs.validation import Source
+from ..records.plan_criteria import LONGEST_OUTAGE
 from .accepted_failure import AcceptedFailure, Text
 from .commands import Command, ScriptLine, long_form
 from .connection_strings import is_refused_as_command
@@ -33,6 +35,7 @@ ACKNOWLEDGED = "acknowledged"
 EXACTLY_ONCE = "everything acknowledged is there exactly once"
 """The name of a check under `acknowledged` that was given none."""
 MAX_PROMISED_OUTAGE_S = 120.0
+GUESSED_OUTAGE_S = 5.0
 MAX_TIME_TO_SERVE_S = 240.0
 MAX_DIFFERENCES = 100
 MAX_PROMISED_LOSS_S = 600.0
@@ -275,8 +278,8 @@ class LoadAndPromises(HandWritten):
     longest_outage: (
         Annotated[Duration, Field(le=MAX_PROMISED_OUTAGE_S), durations(0, MAX_PROMISED_OUTAGE_S)] | None
     ) = None
-    """[The longest outage](outages.md#the-promise) that a search accepts for one crash, stop, pause, restart,
-    cut or reboot.
+    """[The longest outage](outages.md#the-promise) that one fault on one host may cause.
+    Default: in a site or an application, another host must take over within 2 min
     """
     longest_loss: (
         Annotated[Duration, Field(le=MAX_PROMISED_LOSS_S), durations(0, MAX_PROMISED_LOSS_S)] | None
@@ -304,6 +307,7 @@ class LoadAndPromises(HandWritten):
 
     _source: Source = PrivateAttr(default_factory=lambda: Source("system.yml"))
     _is_untested: bool = PrivateAttr(default=False)
+    _is_limit_marked: bool = PrivateAttr(default=False)
     _has_open_units: bool = PrivateAttr(default=False)
 
     def require_load(self) -> None:
@@ -361,6 +365,20 @@ class LoadAndPromises(HandWritten):
     def has_load(self) -> bool:
         """Whether the system can be tested without a client."""
         return bool(self.named_loads or self.antithesis)
+
+    @property
+    def shows_outages(self) -> bool:
+        """Whether its own load has single requests, whose failures show an outage."""
+        loads = self.named_loads.values()
+        return bool(loads) and not any(load.endless for load in loads)
+
+    @property
+    def guessed_limit(self) -> str:
+        """Where `longest_outage` still is as `testbed new` has written it; empty if it is the user's."""
+        is_guessed = self._is_limit_marked and self.longest_outage == GUESSED_OUTAGE_S
+        return (
+            f"{os.path.relpath(self.source.name)}:{self.source.lines[LONGEST_OUTAGE]}" if is_guessed else ""
+        )
 
     @property
     def measures_losses(self) -> bool:

@@ -19,6 +19,7 @@ from ...module_utils.workload import ADDED_ROLES, COLLECTION, ROLES, add_role, a
 from ..inputs.deprecated import without_deprecated
 from ..inputs.fields import short_name
 from ..inputs.source_file import read_source
+from ..inputs.text import read_text
 from ..inputs.validation import InputError, parse_model
 from . import image_system
 from .client_files import file_problems
@@ -28,6 +29,8 @@ from .system_warnings import shell_warnings, system_warnings
 ROLES_DIR = ROLES.resolve()
 GALLERY_DIR = ROLES_DIR.with_name("gallery")
 DEPRECATED_KEYS = {"observer_packages": "client_packages"}
+
+MARKED_LIMIT = re.compile(r"^longest_outage:.*# FILL IN", re.MULTILINE)
 
 
 def roles_path() -> list[Path]:
@@ -89,6 +92,7 @@ def read_system(name: str) -> System:
     system._containers = image_system.complete(system, folder, source)
     system._files, system._source = folder / "files", source
     system._is_untested = is_untested
+    system._is_limit_marked = bool(MARKED_LIMIT.search(read_text(folder / "system.yml", source.name)))
     system._has_open_units = data.get("units") == {}
     if problems := list(file_problems(system._files, system._named_files(), system._files_in_commands())):
         raise source.refused(problems)

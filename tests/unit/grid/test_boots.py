@@ -127,7 +127,7 @@ def test_an_accepted_failure_covers_no_other_kind_and_a_refused_host_no_other_un
 
 def test_a_cell_that_the_seal_keeps_from_being_checked_is_not_green():
     grid = grid_of(always(down("web/nginx", refused_host="vault.example")))
-    assert grid.cell(*COLD_START).state == CellState.NOT_POSSIBLE
+    assert grid.cell(*COLD_START).state == CellState.NOT_CHECKED
 
 
 def test_only_the_hosts_of_a_unit_that_the_seal_stops_get_no_reboot():

@@ -106,7 +106,7 @@ def test_a_correct_site_passes_once_the_needed_cells_have_held_and_not_before():
     simulate(campaign, system(campaign), 6)
     summary = results(campaign)
     assert summary.verdict == "pass"
-    assert "not tried (·), which would take one lab about" in grid_tables.terminal_text(summary)
+    assert "not tried (·) would take one lab about" in grid_tables.terminal_text(summary)
     assert cell(campaign, "lb/haproxy", "paused").text == "3.3 s, then 1.0 s"
 
 
@@ -201,7 +201,7 @@ def test_a_long_outage_that_a_busy_machine_excuses_is_repeated_at_once_and_shown
     assert cell(campaign, "cache/redis", "paused").state == CellState.INCONCLUSIVE
 
 
-def test_a_long_outage_that_the_promise_does_not_cover_is_marked():
+def test_a_long_outage_is_never_green_in_the_grid_of_a_search():
     campaign = campaign_of(site())
     correct = system(campaign)
 
@@ -210,7 +210,7 @@ def test_a_long_outage_that_the_promise_does_not_cover_is_marked():
         return flat_outcome(cost=LONG) if is_slow else correct(episode)
 
     simulate(campaign, slow_without_cpu, 60, labs=1)
-    assert cell(campaign, "web", "no CPU").text == "≥ 8.0 s, not judged"
+    assert cell(campaign, "web", "no CPU").state == CellState.NOT_CHECKED
 
 
 def test_a_pass_needs_the_further_faults_of_the_promise():
@@ -220,10 +220,10 @@ def test_a_pass_needs_the_further_faults_of_the_promise():
     assert not cell(campaign, "web", "no memory").is_needed
 
 
-def test_an_exemption_without_a_promise_gets_a_warning():
-    assert not read_subject("own", site(outage={"exempt": ["cache"]}), None).warnings
-    cluster = site(outage={"exempt": ["cache"]}, longest_outage=None)
-    assert "outage.exempt: has no effect" in read_subject("own", cluster, None).warnings[0]
+def test_further_faults_without_a_promise_get_a_warning():
+    assert not read_subject("own", site(outage={"also": ["loss"]}), None).warnings
+    cluster = site(outage={"also": ["loss"]}, longest_outage=None)
+    assert "outage.also: has no effect" in read_subject("own", cluster, None).warnings[0]
 
 
 def test_a_cell_that_a_busy_machine_has_left_undecided_is_tried_again_after_the_others():

@@ -103,12 +103,14 @@ def test_a_site_is_judged_unless_the_twin_has_kept_its_only_host_from_being_set_
     assert applied >= {rules.fault_proof, rules.records, rules.rehearsals}
 
 
-def test_what_is_not_checked_is_not_green_and_fails_no_grid():
-    result = {"rehearsed": Rehearsed(words="1 not checked", notes=["It calls out."], is_checked=False)}
+@pytest.mark.parametrize(("has_passed_parts", "verdict"), [(True, "pass"), (False, "unknown")])
+def test_what_is_not_checked_is_not_green_and_fails_no_grid(has_passed_parts, verdict):
+    open_job = Rehearsed(words="1 not checked", notes=["It calls out."], is_checked=False)
+    result = {"rehearsed": open_job.model_copy(update={"has_passed_parts": has_passed_parts})}
     grid = Simulation(space_of(only=["scheduled jobs"]), changed=lambda said, _job: result if said else {})
     cell = grid.cell("all hosts", "scheduled jobs")
     assert (cell.state, cell.text, cell.notes) == ("not checked", "1 not checked", ["It calls out."])
-    assert grid.summary.verdict == "pass"
+    assert grid.summary.verdict == verdict
 
 
 def test_the_user_can_accept_one_job_but_not_its_neighbour():

@@ -19,6 +19,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.site_ma
     SiteMap,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import CellFault
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.single_points import (
     time_to_serve_ms,
 )
@@ -61,7 +62,10 @@ def test_a_replica_on_such_a_host_must_still_fail_over_if_the_load_needs_nothing
     ends = [End(host=host, unit="nginx.service") for host in ("web1", "web2")]
     flows = [Flow(caller=End(), callee=end, port="80", is_load=True, grows=True) for end in ends]
     space.services = space.services.having_map(SiteMap(flows=flows, has_load=True))
-    assert time_to_serve_ms(("web1",), (("unit", unit),) if unit else (), space) == within_ms
+    assert (
+        time_to_serve_ms(CellFault("paused", ("web1",), (("unit", unit),) if unit else ()), space)
+        == within_ms
+    )
 
 
 @pytest.mark.parametrize("given", [{"cash": "60s"}, {"cache": "5m"}, {"cache": "soon"}, ["cache"]])

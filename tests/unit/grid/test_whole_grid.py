@@ -49,7 +49,8 @@ def test_a_correct_site_gets_each_cell_once_and_passes():
     assert {cell.text for cell in cells} == {"0 s"}
     assert {"cold start", "disk full", "cut", "after a reboot"} <= {cell.column for cell in cells}
     assert [job.about.trial.purpose for job in grid.jobs] == ["cell", "measure"] + ["cell"] * (len(cells) - 1)
-    assert (grid.summary.verdict, words.sentence(grid.summary)) == ("pass", f"All {len(cells)} cells passed.")
+    assert grid.summary.verdict == "pass"
+    assert words.sentence(grid.summary).endswith(f" {len(cells)} passed, 0 failed, 0 not checked.")
     assert "That should take about" in grid.live.say.call_args_list[0].args[0]
     assert Summary.read(grid.folder) == grid.summary
 
@@ -324,7 +325,7 @@ def test_a_failure_without_any_fault_is_one_finding():
 def test_an_accepted_failure_is_shown_and_is_no_finding():
     accepted = [{"failure": "outage", "fault": "process", "reason": "It is known."}]
     grid = Simulation(space_of(site(accepted_failures=accepted), PAUSED), when_paused(6.0))
-    assert (grid.cell(*PAUSED).state, grid.summary.verdict) == (CellState.FAILED, "pass")
+    assert (grid.cell(*PAUSED).state, grid.summary.verdict) == (CellState.NOT_CHECKED, "pass")
 
 
 @pytest.mark.parametrize(

@@ -25,7 +25,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules imp
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules.command_load import (
     command_problems,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.warnings import plan_warnings
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.columns import Columns
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage import Outage
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
@@ -127,17 +126,6 @@ def test_requests_that_fail_while_a_fault_is_applied_are_its_cost_but_no_earlier
         update={"applied_s": node.applied_s, "evidence": FaultEvidence(nodes={"app-1": node})}
     )
     assert cost_of(fault, plan, at_rate(down((3, 5))), [fault], []).failed == failed
-
-
-@pytest.mark.parametrize(
-    ("promise", "criterion", "warnings"),
-    [("5s", "recovery_time", 1), ("5s", "longest_outage", 0), (None, "recovery_time", 0)],
-)
-def test_a_run_says_so_if_it_does_not_judge_the_outage_that_the_system_allows(promise, criterion, warnings):
-    cluster = application(load=ONE_CLIENT, longest_outage=promise)
-    plan = plan_for(cluster, duration="30s", conditions=[CRASH], success_criteria={criterion: "9s"})
-    lines = plan_warnings(plan.model_dump(), cluster)
-    assert sum("add `longest_outage: 5s`" in line for line in lines) == warnings
 
 
 def test_an_outage_after_the_heal_fails_the_criterion_too():

@@ -108,7 +108,7 @@ def test_only_the_choice_of_the_profile_asks_what_kind_of_system_is_searched():
 
 
 def test_the_terms_of_attached_hosts_are_read_only_for_what_they_allow():
-    readers = {"strategy/application.py", "strategy/drawable.py", "strategy/space.py", "strategy/subject.py"}
+    readers = {"strategy/application.py", "strategy/drawable.py", "strategy/space.py"}
     assert files_with(r"\.terms\b") == {"strategy/profile.py", "campaign/beginning.py", *readers}
 
 

@@ -15,6 +15,7 @@ import numpy as np
 
 from ...records.judgement import LATE_RETURN, Doubt, Excuse, Symptom
 from ...records.ledger_entry import Entry, number
+from ...records.outage import Outage
 from ...records.plan_criteria import LONGEST_OUTAGE, PlannedCriterion
 from ...records.results import MachineLoad
 from ..criteria import GENERAL, evaluate
@@ -165,7 +166,7 @@ def _of_criteria(evidence: RunEvidence, waiting: Waiting) -> Iterator[Cause]:
             yield Cause(words, [Symptom.SLOW], Doubt.UNDECIDED, wanted.name)
             continue
         if wanted.name == LONGEST_OUTAGE:
-            misses = _long_outages(evidence, wanted.threshold)
+            misses = _long_outages(evidence.outages_under(wanted), wanted.threshold)
             if not all(can_explain(waiting, miss) for miss in misses):
                 continue
         else:
@@ -184,10 +185,10 @@ def _has_timed_out_before_faults(evidence: RunEvidence) -> bool:
     return bool((~in_time & (deadline_s < min(starts_s, default=plan.duration_s))).any())
 
 
-def _long_outages(evidence: RunEvidence, allowed_s: float) -> list[Miss]:
+def _long_outages(outages: list[Outage], allowed_s: float) -> list[Miss]:
     """Return the outages over the limit."""
     misses = []
-    for outage in evidence.outages.found:
+    for outage in outages:
         if outage.proved_s > allowed_s:
             excess_s = outage.proved_s - allowed_s
             if outage.is_cut_short:  # it might have gone on for ever, which a little waiting does not explain

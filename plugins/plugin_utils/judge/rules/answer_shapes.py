@@ -10,7 +10,7 @@ from pydantic import BaseModel
 
 from ....module_utils.words import counted
 from ...inputs.printable import printable
-from ...records.judgement import Doubt, Judgement, note, undecided
+from ...records.judgement import Doubt, Judgement, left_open, undecided
 from ...records.plan_criteria import LONGEST_OUTAGE
 from ..evidence import RunEvidence
 from ..load_proof import by_generator
@@ -50,7 +50,9 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
         shapes = reports.get(part.generator, {}).get("shapes", ())
         by_load.setdefault(part.name, []).extend(map(Shape.model_validate, shapes))
     requests = {part.name: part.request for part in plan.load if part.request}
-    needs_outages = planned(LONGEST_OUTAGE, evidence) is not None or evidence.records.run.get("is_cell")
+    wanted = planned(LONGEST_OUTAGE, evidence)
+    judges_outages = wanted is not None and not (wanted.faults and evidence.is_of_search)
+    needs_outages = judges_outages or evidence.records.run.get("is_cell")
     first_fault_s = min(fault.start_s for fault in plan.faults)
     for name, request in requests.items():
         usual, odd = split_shapes(by_load[name], first_fault_s)
@@ -62,11 +64,11 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
             f"{odd[0].words} instead of {usual[0].words}."
         )
         if request.contains:
-            yield note(f"{seen} They had the text of `contains`; so may an error page.", Doubt.NOT_CHECKED)
+            yield left_open(f"{seen} They had the text of `contains`; so may an error page.")
             continue
         line = "`method: GET` and `contains: TEXT`" if request.method == "HEAD" else "`contains: TEXT`"
         summary = f"{seen} That may be an error page. Add {line} to the load, with a text of the right page."
-        yield undecided(summary, Doubt.CHANGED_ANSWERS) if needs_outages else note(summary, Doubt.NOT_CHECKED)
+        yield undecided(summary, Doubt.CHANGED_ANSWERS) if needs_outages else left_open(summary)
 
 
 def split_shapes(shapes: Sequence[Shape], first_fault_s: float) -> tuple[list[Shape], list[Shape]]:

@@ -96,7 +96,10 @@ def judge_rerun(plan: Plan, records: RunRecords, faults: Sequence[JudgedFault]) 
             Doubt.HANG,
         )
     elif None in reruns and plan.load[0].endless:
-        yield unchecked("The load is endless, so only a check can tell whether its requests have succeeded.")
+        endless = unchecked(
+            "The load is endless, so only a check can tell whether its requests have succeeded."
+        )
+        yield endless.model_copy(update={"is_open": not plan.has_checks})
     elif faults and None in reruns and any(one.answered for one in records.operations):
         yield unchecked(
             "The load's command did not finish after the faults: it needs over a third of recovery_wait."

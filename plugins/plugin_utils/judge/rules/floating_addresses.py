@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....module_utils.words import duration
-from ...records.judgement import TWO_HOLDERS, Doubt, Judgement, Symptom, note, undecided
+from ...records.judgement import TWO_HOLDERS, Doubt, Judgement, Symptom, left_open, note, undecided
 from ...records.plan_criteria import LONGEST_OUTAGE
 from ..evidence import RunEvidence
 from ..holdings import Overlap, overlaps, unexplained
@@ -55,7 +55,7 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
                 f"{words}, until the testbed started what had stayed down. Make the fault longer."
             )
         elif period.length_s > WORTH_A_NOTE_S:
-            yield note(f"{words}." if wanted else f"{words}. Only `longest_outage` judges that.")
+            yield note(f"{words}.") if wanted else left_open(f"{words}. Only `longest_outage` judges that.")
 
 
 def _was_ended_by_a_heal(period: Period, evidence: RunEvidence) -> bool:

@@ -16,6 +16,7 @@ from ...records.judgement import (
     Doubt,
     Judgement,
     Symptom,
+    left_open,
     note,
     undecided,
 )
@@ -230,7 +231,7 @@ def check_notes(plan: Plan, checks: Sequence[NamedCheck], sightings: Sequence[Se
     answered = {each.name for each in sightings if each.phase == DURING and each.result != UNABLE}
     always = [check.name for check in plan.checks.named if check.rule == ALWAYS]
     if late := [f'"{name}"' for name in always if name not in answered]:
-        yield note(f"Without any answer during the load: {listed(late)}.", Doubt.NOT_CHECKED)
+        yield left_open(f"Without any answer during the load: {listed(late)}.")
     if unseen := [f'"{each.name}"' for each in checks if each.verdict == "pass" and not each.is_seen]:
         names = listed(unseen[:MAX_UNSEEN_NAMES])
         if len(unseen) > MAX_UNSEEN_NAMES:

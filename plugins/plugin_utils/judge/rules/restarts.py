@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from ....module_utils.services import short_name
 from ....module_utils.words import listed
 from ...inputs.printable import printable
-from ...records.judgement import NOT_RESTARTED, Judgement, note, undecided
+from ...records.judgement import NOT_RESTARTED, Judgement, left_open, note, undecided
 from ...records.results import JudgedFault
 from ..before_heal import Look, looks_of
 from ..evidence import RunEvidence
@@ -18,13 +18,14 @@ from ..evidence import RunEvidence
 def judge(evidence: RunEvidence) -> Iterator[Judgement]:
     """Yield each unit that stayed down; without the promise, as a note."""
     plan = evidence.plan
+    is_episode = bool(evidence.records.run.get("episode"))
     for fault in evidence.faults:
         planned = plan.fault(fault.id)
         if fault.proved and planned.kind.crashes(planned.params):
             for look in looks_of(fault, plan, evidence.faults, evidence.records.ledger):
                 promised = plan.restarts.get(look.node, [])
                 yield from _of_node(look, promised, fault.id)
-                yield from _unproved_restart(look, promised, fault)
+                yield from _unproved_restart(look, promised, fault, is_episode)
 
 
 def _of_node(look: Look, promised: list[str], fault: str) -> Iterator[Judgement]:
@@ -42,12 +43,15 @@ def _of_node(look: Look, promised: list[str], fault: str) -> Iterator[Judgement]
             kinds=[NOT_RESTARTED],
         )
     if others := [unit for unit in look.down if unit not in promised]:
-        yield note(f"{words(others)} stayed down after the crash of fault {fault}, until its end.")
+        sentence = f"{words(others)} stayed down after the crash of fault {fault}, until its end."
+        yield left_open(f"{sentence} No promise of system.yml covers that.")
     if slow := [unit for unit in look.starting if unit in promised]:
         yield undecided(f"{words(slow)} was still about to restart when fault {fault} ended; make it longer.")
 
 
-def _unproved_restart(look: Look, promised: list[str], fault: JudgedFault) -> Iterator[Judgement]:
+def _unproved_restart(
+    look: Look, promised: list[str], fault: JudgedFault, is_episode: bool
+) -> Iterator[Judgement]:
     """Yield a restart that may be due to systemd taking an OOM kill for a plain signal, as on cgroup v1."""
     evidence = fault.evidence.nodes.get(look.node)
     misled = evidence.figures.get("misled_policy") if evidence else None
@@ -58,4 +62,7 @@ def _unproved_restart(look: Look, promised: list[str], fault: JudgedFault) -> It
                 f"has restarted {short_name(printable(unit, 255))} after fault {fault.id}, "
                 "but does not cover an OOM kill on a server with cgroup v2."
             )
-            yield undecided(sentence) if unit in promised else note(sentence)
+            if unit not in promised:
+                yield note(sentence)
+            else:  # no repeat could decide it, so it must not keep a whole campaign from passing
+                yield left_open(sentence) if is_episode else undecided(sentence)

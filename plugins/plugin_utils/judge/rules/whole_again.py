@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....module_utils.words import duration
-from ...records.judgement import NOT_WHOLE, Doubt, Judgement, Symptom, note, undecided
+from ...records.judgement import NOT_WHOLE, Doubt, Judgement, Symptom, left_open, note, undecided
 from ...records.site_map import RunMaps, SiteMap
 from ...site_map.wholeness import differences, stopped_units, unchecked_ports
 from ..evidence import RunEvidence
@@ -22,7 +22,7 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
     for difference in differences(maps.baseline, maps.before, evidence.plan.site.peer_groups):
         yield note(f"Even before this run, {difference.words}.")
     for host, problem in (maps.baseline.problems | maps.before.problems).items():
-        yield note(f"The ports and peers of {host} were not checked: {problem}.", Doubt.NOT_CHECKED)
+        yield left_open(f"The ports and peers of {host} were not checked: {problem}.")
     if evidence.unhealthy:
         return
     if maps.after is None:
@@ -44,9 +44,9 @@ def _of_differences(evidence: RunEvidence, maps: RunMaps, after: SiteMap) -> Ite
         yield note(f"{unchecked.words}. The kernel may have chosen that port at random.", Doubt.NOT_CHECKED)
     for difference in new_differences(plan, maps, after):
         if reason := difference.accepted_by(plan.site.accepted):
-            yield note(f"{difference.words}. That is accepted: {reason}", Doubt.NOT_CHECKED)
+            yield left_open(f"{difference.words}. That is accepted: {reason}")
         elif not demands_wholeness(plan):
-            yield note(f"{difference.words}. An action may have meant that.", Doubt.NOT_CHECKED)
+            yield left_open(f"{difference.words}. An action may have meant that.")
         else:
             yield Judgement(
                 verdict="fail",

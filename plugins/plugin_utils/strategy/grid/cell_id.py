@@ -53,6 +53,8 @@ class Row:
 
 
 ALL_HOSTS = Row(name="all hosts")
+NO_FAULT = "no-fault"
+"""The name of the column in which only the load runs."""
 
 
 @dataclass(frozen=True)

@@ -13,6 +13,7 @@ from ..trial import Episode
 from .cell_words import cell_detail, cell_text, hit_hosts, inconclusive_text, was_too_long
 from .columns.column import Column
 from .grid_results import FAILURES_TO_BREAK, CellResult, CellState
+from .unchecked import acceptances, open_promises, unjudged_outage
 
 MAX_VOID_RUNS = 3
 
@@ -137,11 +138,23 @@ class CellProgress:
         result.kinds = [kind for kind in kinds if all(run.outcome.shows(kind) for run in self.failed)]
         if rehearsed := episode.outcome.site.rehearsed:
             result.notes = rehearsed.notes
-            if result.state == CellState.PASSED and not rehearsed.is_checked:
-                result.state = CellState.NOT_CHECKED
+        if result.state == CellState.PASSED:
+            self._doubt_pass(result, episode, column)
+        elif result.has_failed and (reasons := acceptances(self.failed, self.space)):
+            result.leave_unchecked(reasons, is_partly_judged=True)
         if redeployed := episode.outcome.site.redeployed:
             result.changes = redeployed.changes
             result.changes_again = redeployed.changes_again
+
+    def _doubt_pass(self, result: CellResult, shown: Episode, column: Column) -> None:
+        """Mark a cell whose runs have all passed as not checked, if any of them has left a promise open."""
+        rehearsed = shown.outcome.site.rehearsed
+        if rehearsed and not rehearsed.is_checked:
+            result.leave_unchecked([], is_partly_judged=rehearsed.has_passed_parts)
+        elif outage := unjudged_outage(self.judged, column, self.space):
+            result.leave_unchecked([outage, *open_promises(self.judged)], is_partly_judged=False)
+        elif promises := open_promises(self.judged):
+            result.leave_unchecked(promises, is_partly_judged=True)
 
     def _text(self, shown: Episode, column: Column) -> str:
         if self.state == CellState.INCONCLUSIVE:

@@ -27,6 +27,7 @@ from ..space import Space
 from ..trial import Episode
 from .columns.column import Column
 from .grid_results import CellState
+from .load_reach import hits_only_unreached
 
 MAX_FAILURE_WORDS = 36
 
@@ -45,10 +46,23 @@ def cell_text(shown: Episode, alike: Sequence[Episode], column: Column, space: S
     if failures and failures[0] not in (OUTAGE, LATE_RETURN):  # what is down or wrong matters more
         return ", ".join([_failure_words(failures[0]), *losses, *notes])
     costs = _cost_words(shown, alike, column, space)
+    if hits_only_unreached(shown.plan, space) and not any(map(_has_felt_it, alike)):
+        costs = [_own_return_words(shown)]
     if served := outcome.site.serving_again:
         costs = _return_words(served, costs, shown, space)
     parts = [*costs, *losses] or [CellState.PASSED.words]
-    return ", ".join([*parts, *notes, *_tolerated(shown, space)])
+    return ", ".join([*parts, *notes, *_tolerated(shown)])
+
+
+def _has_felt_it(episode: Episode) -> bool:
+    cost = episode.outcome.site.cost
+    return bool(cost and (cost.longest_s or cost.failed or cost.failed_after))
+
+
+def _own_return_words(episode: Episode) -> str:
+    """Return what was measured of units that no request reaches. An outage of 0 s would say nothing."""
+    back_s = episode.outcome.site.back_s
+    return "recovered" if back_s is None else f"back in {seconds_words(back_s, back_s)}"
 
 
 def _rehearsal_text(rehearsed: Rehearsed, failures: Sequence[str], losses: list[str], shown: Episode) -> str:
@@ -101,7 +115,7 @@ def _cost_words(shown: Episode, alike: Sequence[Episode], column: Column, space:
     return [_seconds(costs, has_failed) + _worst_load(costs[0], space)] if costs else []
 
 
-def _tolerated(episode: Episode, space: Space) -> list[str]:
+def _tolerated(episode: Episode) -> list[str]:
     """Return what an operator should know about a run, although it has broken no promise."""
     site = episode.outcome.site
     notes = []
@@ -111,14 +125,9 @@ def _tolerated(episode: Episode, space: Space) -> list[str]:
         notes.append(Doubt.CHANGED_ANSWERS.value)
     if site.was_still_stopping:
         notes.append("still stopping")
-    if site.serving_again:
-        return notes
-    if site.stayed_down and not site.redeployed:  # playbooks may stop a unit on purpose
+    # Playbooks may stop a unit on purpose, and the words for a single point of failure have this already.
+    if site.stayed_down and not (site.redeployed or site.serving_again):
         notes.append(Kind(NOT_RESTARTED).short_words)
-    if any(is_exempt(fault, space) for fault in episode.plan.faults):
-        notes.append("exempt")
-    elif OUTAGE not in episode.outcome.failures and was_too_long(episode, space):
-        notes.append("not judged")
     return notes
 
 

@@ -9,11 +9,11 @@ from dataclasses import replace
 from itertools import combinations
 
 from ....module_utils.services import ACTIVE, STANDBY
-from ..fault_plan import DrawnFault, ExtraParameters, FaultPlan
+from ..fault_plan import CellFault, DrawnFault, ExtraParameters, FaultPlan
 from ..space import Space
 from .cell_id import Row
 from .columns import all_columns
-from .columns.column import CellFault, GridCell
+from .columns.column import GridCell
 from .rows import connection_row, group_row
 
 CELL_PARAMETERS = ("unit", "program", "twice", "peers", "call")

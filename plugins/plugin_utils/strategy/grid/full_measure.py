@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from ...records.judgement import OUTAGE
 from ..fault_plan import FaultPlan
+from ..outage_promise import is_covered
 from ..promised_faults import is_exempt, judges_outage
 from ..space import Space
 from ..trial import Episode
@@ -99,7 +100,7 @@ def _may_extend(cell: GridCell, usual: FaultPlan, space: Space) -> bool:
         return False
     last = usual.faults[-1]
     choice = space.choices[last.variant]
-    if not (choice.kind.on_node and choice.variant.is_promised) or is_exempt(last, space):
+    if not (choice.kind.on_node and is_covered(choice.variant)) or is_exempt(last, space):
         return False
     return _extended(usual, space) != usual
 

@@ -13,7 +13,7 @@ from pydantic import BaseModel, Field, model_validator
 
 from ..limits import Amount, Count
 from . import format_13
-from .cell_id import CellId
+from .cell_id import NO_FAULT, CellId
 
 Table = Literal["units", "hosts", "connections", "site", "playbook", "calls"]
 MAX_CELLS = 5000
@@ -26,9 +26,10 @@ class CellState(StrEnum):
 
     NOT_TRIED = "not tried"
     NOT_POSSIBLE = "not possible"
+    """The cluster refuses its fault. It counts as not checked, but no table shows it."""
     INCONCLUSIVE = "undecided"
     NOT_CHECKED = "not checked"
-    """Nothing has failed, but a rehearsal has left something open."""
+    """The twin cannot judge it, or the user has accepted what it shows. Its `notes` have the reasons."""
     PASSED = "held"
     FAILED_ONCE = "broke once"
     FAILED = "broken"
@@ -42,7 +43,7 @@ class CellState(StrEnum):
 UNANSWERED = (CellState.NOT_TRIED, CellState.INCONCLUSIVE)
 NEW = "not tried"
 """What a cell `was` if it had no answer before."""
-MARKS = {CellState.FAILED: " ✗", CellState.FAILED_ONCE: " ✗?"}
+MARKS = {CellState.FAILED: " ✗", CellState.FAILED_ONCE: " ✗?", CellState.NOT_CHECKED: " ○"}
 _BADNESS = (CellState.PASSED, CellState.NOT_CHECKED, *UNANSWERED, CellState.FAILED_ONCE, CellState.FAILED)
 
 
@@ -82,7 +83,9 @@ class CellResult(BaseModel):
     """Whether it still waits for a run, or a repeat."""
     records: Annotated[str, Field(pattern=r"^([a-z0-9][a-z0-9_-]{0,99})?$")] = ""
     notes: Annotated[list[str], Field(max_length=MAX_CELLS)] = []
-    """What its rehearsal has not checked, or has only listed."""
+    """Why it is not checked, or what its rehearsal has left open."""
+    is_partly_judged: bool = False
+    """Whether its fault has had a verdict, although the cell is not checked."""
     changes: dict[str, list[str]] | None = None
     """If its playbooks have succeeded, the hosts that each task has changed."""
     changes_again: dict[str, list[str]] | None = None
@@ -98,7 +101,7 @@ class CellResult(BaseModel):
 
     @property
     def marked_text(self) -> str:
-        """Its text, with the mark of a failure."""
+        """Its text, with a mark unless it has passed."""
         return self.text + MARKS.get(self.state, "")
 
     @property
@@ -110,6 +113,17 @@ class CellResult(BaseModel):
     def has_failed(self) -> bool:
         """Whether it has failed, once or again."""
         return self.state in (CellState.FAILED_ONCE, CellState.FAILED)
+
+    @property
+    def is_unchecked(self) -> bool:
+        """Whether it has neither passed nor failed, and no further run would change that."""
+        return self.state in (CellState.NOT_CHECKED, CellState.NOT_POSSIBLE)
+
+    def leave_unchecked(self, reasons: Sequence[str], is_partly_judged: bool) -> None:
+        """Mark it as not checked."""
+        self.state = CellState.NOT_CHECKED
+        self.notes = [*self.notes, *reasons]
+        self.is_partly_judged = is_partly_judged
 
 
 def worst_of(parts: Sequence[CellResult]) -> CellResult:
@@ -155,6 +169,14 @@ class GridResults(BaseModel):
     def unanswered(self) -> list[CellResult]:
         """The cells that could be tried, but have no answer."""
         return [cell for cell in self.cells if cell.state in UNANSWERED]
+
+    @property
+    def has_judged_no_fault(self) -> bool:
+        """Whether it has cells with a fault, but all of them are not checked."""
+        with_fault = [cell for cell in self.cells if cell.id.fault != NO_FAULT]
+        return bool(with_fault) and all(
+            cell.is_unchecked and not cell.is_partly_judged for cell in with_fault
+        )
 
     @property
     def needed(self) -> list[CellResult]:

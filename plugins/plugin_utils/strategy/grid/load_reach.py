@@ -9,15 +9,26 @@ from collections.abc import Iterator
 from ....module_utils.services import PeerGroup
 from ....module_utils.words import duration, listed
 from ...plan.promises import load_hosts, promises_of
-from ...site_map.reach import tiers_left_out, unreached
+from ...site_map.reach import tiers_left_out
+from ..fault_plan import FaultPlan
 from ..space import Space
 
 
 def unreached_groups(space: Space) -> list[PeerGroup]:
     """Return the units that no request reaches, apart from those on hosts that no fault hits."""
     services = space.services
-    groups = unreached(services.site_map, services.groups) if services.site_map else []
-    return [group for group in groups if not services.spared.issuperset(group.nodes)]
+    return [group for group in services.unreached if not services.spared.issuperset(group.nodes)]
+
+
+def hits_only_unreached(plan: FaultPlan, space: Space) -> bool:
+    """Return whether no request reaches any of the units that a plan's faults hit."""
+    services = space.services
+    hit = []
+    for fault in plan.faults:
+        unit = dict(fault.extra_parameters).get("unit")
+        hosts = set(services.nodes_of(fault.nodes))
+        hit += [group for group in services.groups if hosts & set(group.nodes) and unit in (None, group.unit)]
+    return bool(hit) and all(group in services.unreached for group in hit)
 
 
 def _left_out(space: Space) -> list[str]:

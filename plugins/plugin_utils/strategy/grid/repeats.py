@@ -7,6 +7,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from ...records.judgement import Doubt
+from ...records.plan_criteria import UNSTATED_LIMIT_S
 from ...records.run_options import RunOptions
 from ..fault_plan import FaultPlan
 from ..space import Space
@@ -16,7 +17,7 @@ from .cells import plan_of
 from .columns.column import MIN_FAULT_MS, GridCell
 from .grid_results import CellState
 
-LONGEST_FAULT_MS = 120_000
+LONGEST_FAULT_MS = round(1000 * UNSTATED_LIMIT_S)
 CRASH_FACTOR = 4
 """A crash ends as soon as it is repaired, so its repeat can wait much longer for a slow restart."""
 LATE_MARGIN = 1.25

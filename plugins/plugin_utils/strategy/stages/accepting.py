@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from ...plan.promises import promises_of
-from ...records.kind import Kind, slug_of
 from ...system.accepted_failure import AcceptedFailure
+from ..accepted_failures import accepting_entries, without_fault_of
 from ..fault_plan import FaultPlan
 from ..findings.statistics import Tally
 from ..set_aside import Accepted
@@ -46,7 +46,7 @@ class Accepting:
 
     def covers(self, kind: str, plan: FaultPlan) -> bool:
         """Return whether an entry names a kind of failure, and one of a plan's faults."""
-        return bool(self._matching(kind, plan))
+        return bool(accepting_entries(kind, plan, self._space))
 
     def unmasked(self, episode: Episode) -> Episode:
         """Return the episode with a failure of its own for each kind that an accepted one could hide."""
@@ -59,7 +59,7 @@ class Accepting:
 
     def has_known_cause(self, plan: FaultPlan) -> bool:
         """Return whether a plan has a fault that has already caused an accepted failure."""
-        return any(self._without(claim.entry, plan) != plan for claim in self._claims)
+        return any(without_fault_of(claim.entry, plan, self._space) != plan for claim in self._claims)
 
     @property
     def wants_runs(self) -> bool:
@@ -85,29 +85,14 @@ class Accepting:
                 if control == episode.trial.plan:
                     tally.add(episode.outcome.shows(kind))
         for kind, sentence in episode.outcome.failures.items():
-            if entries := self._matching(kind, episode.plan):
+            if entries := accepting_entries(kind, episode.plan, self._space):
                 control = self._control(entries, episode.plan)
                 self._claims.append(_Claim(entries[0], kind, sentence, control))
                 self._controls.setdefault((kind, control), Tally())
 
-    def _matching(self, kind: str, plan: FaultPlan) -> list[AcceptedFailure]:
-        failure = Kind.read(kind)
-        slugs = [failure.slug]
-        if failure.is_of_check:  # a user may have copied the `violated:` before its name too
-            slugs.append(slug_of(failure.short_words))
-        # An entry may also have the key that campaign.json stores, such as `lost` for `data-loss`.
-        named = (entry for entry in self._entries if Kind.read(entry.failure).slug in slugs)
-        return [entry for entry in named if self._without(entry, plan) != plan]
-
-    def _without(self, entry: AcceptedFailure, plan: FaultPlan) -> FaultPlan:
-        choices = self._space.choices
-        return plan.having(
-            fault for fault in plan.faults if entry.fault not in (fault.variant, choices[fault.variant].type)
-        )
-
     def _control(self, entries: list[AcceptedFailure], plan: FaultPlan) -> FaultPlan:
         for entry in entries:
-            plan = self._without(entry, plan)
+            plan = without_fault_of(entry, plan, self._space)
         return plan
 
     def _wanted(self) -> Iterator[tuple[Trial, int]]:

@@ -7,10 +7,8 @@ from __future__ import annotations
 from collections.abc import Callable, Collection
 from typing import NamedTuple
 
-from ....module_utils.fault_variant import COLD
-from ...plan.promises import promises_of
-from ...records.judgement import COLD_START
 from ...records.kind import Kind
+from ..accepted_failures import accepted_reason
 from ..fault_plan import FaultPlan
 from ..grid.boots import Boot, Missing
 from ..grid.cell_progress import MAX_VOID_RUNS
@@ -166,9 +164,10 @@ class Boots:
             result.detail = f"After a boot of all hosts, {'; '.join(one.missing.words for one in findings)}."
             result.is_open = self.wants_a_boot
         elif self._unchecked:
-            result.state = CellState.NOT_POSSIBLE
-            result.text = ""
-            result.detail = self._unchecked[0].excuse
+            result.state = CellState.NOT_CHECKED
+            result.text = result.state.words
+            result.notes = [f"{_sealed_off(failure.missing)}." for failure in self._unchecked]
+            result.detail = result.notes[0]
         else:
             return
         result.records = ""
@@ -180,7 +179,7 @@ class Boots:
         services = self._space.services
         units = {group.name for group in services.groups if set(group.nodes) & set(services.nodes_of(nodes))}
         stopped = (failure for failure in self._unchecked if failure.missing.part.partition(":")[0] in units)
-        return next((failure.excuse for failure in stopped), "")
+        return next((_sealed_off(failure.missing) for failure in stopped), "")
 
     def is_confirmed(self, failure: BootFailure) -> bool:
         """Return whether a part was missing too often for an accident."""
@@ -210,12 +209,5 @@ class Boots:
         )
 
 
-def accepted_reason(space: Space, kind: str) -> str:
-    """Return why the user accepts a kind of failure after a cold start; empty if no entry says so."""
-    variants = [variant.name for variant in space.grid_faults if COLD in variant.part]
-    faults = {"power", *variants}
-    slugs = {Kind.read(kind).slug, Kind(COLD_START).slug}
-    for entry in promises_of(space.system, space.cluster).accepted_failures:
-        if entry.fault in faults and Kind.read(entry.failure).slug in slugs:
-            return entry.reason
-    return ""
+def _sealed_off(missing: Missing) -> str:
+    return f"After a boot, the twin's seal keeps {missing.part} from reaching {missing.refused_host}"

@@ -21,7 +21,6 @@ from ..grid.full_measure import next_measuring_run
 from ..grid.grid_results import FAILURES_TO_BREAK, CellResult
 from ..grid.repeats import CellRun
 from ..redeploying import runs_playbooks
-from ..single_points import time_to_serve_ms
 from ..space import Space
 from ..trial import Trial
 from .boots import Boots
@@ -173,9 +172,6 @@ class GridCells(Cells):
         for fault in plan.faults:
             if budget.playbook_s and runs_playbooks(self._space.choices[fault.variant].variant):
                 run_s += budget.playbook_s - fault.for_ms / 1000
-        for fault in plan.faults[-1:]:  # a single point of failure seldom needs all its time
-            spare_ms = time_to_serve_ms(fault.nodes, fault.extra_parameters, self._space)
-            run_s -= min(spare_ms, plan.duration_ms - plan.end_ms) / 1000
         if has_reset and self._boots.resets_need_playbooks:
             return run_s + max(budget.reset_s, INITIAL_RESET_S + budget.playbook_s)
         return run_s + budget.reset_s if has_reset else run_s

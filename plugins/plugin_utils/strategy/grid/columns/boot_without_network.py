@@ -7,10 +7,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from .....module_utils.fault_variant import BOOTS, ISOLATES
-from ...fault_plan import DrawnFault
+from ...fault_plan import CellFault, DrawnFault
 from ...space import Space
 from ..cell_id import Row
-from .column import CellFault, Column, GridCell, variant_for
+from .column import Column, GridCell, variant_for
 
 BOOT_DELAY_MS = 1500
 BOOTED_ALONE_MS = 7000
@@ -18,10 +18,7 @@ BOOTED_ALONE_MS = 7000
 
 
 class BootWithoutNetwork(Column):
-    """Finds units that give up if a peer is away at their start.
-
-    Its two faults overlap, so it shows outages without judging them. The site must recover all the same.
-    """
+    """Finds units that give up if a peer is away at their start."""
 
     name = "boot-without-network"
     title = "boot without network"

@@ -8,6 +8,7 @@ from collections.abc import Iterable
 
 from ....records.judgement import COLD_START
 from ....records.kind import Kind
+from ...accepted_failures import accepted_reason
 from ...space import Space
 from ..cell_id import ALL_HOSTS
 from ..grid_results import CellResult, CellState, Table
@@ -31,11 +32,14 @@ class ColdStart(SingleFault):
     def complete(self, result: CellResult, space: Space) -> None:
         """Add what the resets have shown, unless most were survived, or the cell has failed by itself."""
         resets = space.cold_starts
-        if result.has_failed or resets.failed + resets.starved < max(resets.survived, 1):
+        has_own_failure = result.has_failed or bool(result.kinds)  # which may be accepted
+        if has_own_failure or resets.failed + resets.starved < max(resets.survived, 1):
             return
         if resets.is_broken:
             result.state = CellState.FAILED
             result.text = Kind(COLD_START).short_words
+            if reason := accepted_reason(space, COLD_START):
+                result.leave_unchecked([f"That is accepted: {reason}"], is_partly_judged=True)
         else:
             result.state = CellState.INCONCLUSIVE
             result.text = result.state.words

@@ -13,7 +13,7 @@ from .....module_utils.services import PeerGroup
 from ....records.outage import FaultCost
 from ....records.plan_site import CALM_S
 from ...durations import needed_ms
-from ...fault_plan import DrawnFault, ExtraParameters, FaultPlan
+from ...fault_plan import CellFault, DrawnFault, FaultPlan
 from ...outcome import Outcome
 from ...single_points import time_to_serve_ms
 from ...space import Space
@@ -34,14 +34,6 @@ class Urgency(IntEnum):
     CRASH = auto()
     ACTIVE_PAUSED = auto()
     TWO_TAKEOVERS = auto()
-
-
-class CellFault(NamedTuple):
-    """One fault of a cell, without its times."""
-
-    variant: str
-    nodes: tuple[str, ...]
-    extra_parameters: ExtraParameters = ()
 
 
 class GridCell(NamedTuple):
@@ -149,7 +141,7 @@ class Column(ABC):
 
     def time_to_serve_ms(self, cell: GridCell, space: Space) -> int:
         """Return within what time a cell's hosts must serve again; 0 if they are no single point."""
-        return max((time_to_serve_ms(hit.nodes, hit.extra_parameters, space) for hit in cell.hits), default=0)
+        return max((time_to_serve_ms(hit, space) for hit in cell.hits), default=0)
 
     def arrange(self, faults: list[DrawnFault]) -> list[DrawnFault]:
         """Return the faults of a cell at their final times; they are given one after the other."""

@@ -7,14 +7,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...space import Space
-from ..cell_id import ALL_HOSTS
+from ..cell_id import ALL_HOSTS, NO_FAULT
 from .column import Column, GridCell, Urgency
 
 
 class NoFault(Column):
     """Runs only the load."""
 
-    name = "no-fault"
+    name = NO_FAULT
     title = "no fault"
     meaning = "only the load runs"
     place = 0

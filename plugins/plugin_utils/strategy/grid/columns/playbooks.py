@@ -11,13 +11,13 @@ from .....module_utils.fault_variant import BOOTS, ISOLATES, REDEPLOYS
 from ....inputs.printable import printable
 from ....judge.faults import UNSETTLED_S
 from ....records.outage import FaultCost
-from ...fault_plan import DrawnFault, ExtraParameters
+from ...fault_plan import CellFault, DrawnFault, ExtraParameters
 from ...outcome import Outcome
 from ...redeploying import grid_action
 from ...space import Space
 from ..cell_id import Row
 from ..rows import busiest
-from .column import CellFault, Column, GridCell, variant_for
+from .column import Column, GridCell, variant_for
 
 TWICE: ExtraParameters = (("twice", True),)
 """The restore of a twin boots its hosts, so only a second run shows what changes in every run."""

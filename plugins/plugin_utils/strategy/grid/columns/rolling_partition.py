@@ -7,9 +7,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from .....module_utils.fault_variant import ROUND
+from ...fault_plan import CellFault
 from ...space import Space
 from ..cell_id import Row
-from .column import CellFault, Column, GridCell, Urgency, variant_for
+from .column import Column, GridCell, Urgency, variant_for
 
 MAX_HOSTS = 5
 

@@ -8,11 +8,12 @@ from collections.abc import Iterable, Iterator
 
 from .....module_utils.fault_variant import BOOTS, CRASHES, PAUSES, Cell
 from .....module_utils.services import ACTIVE, STANDBY
+from ...fault_plan import CellFault
 from ...promised_faults import is_requested
 from ...space import Space
 from ..grid_results import Table
 from ..rows import Target, busiest, connection_row, host_targets, unit_targets
-from .column import CellFault, Column, GridCell, Urgency
+from .column import Column, GridCell, Urgency
 
 
 class SingleFault(Column):
