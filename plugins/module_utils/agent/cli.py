@@ -84,6 +84,7 @@ VERBS: dict[str, Callable[..., Any]] = {
     "load": lambda folder, generator: part("generator").generate(folder, generator),
     "monitor": monitor,
     "container": lambda verb: import_module("..oci.life", __package__).main(verb),
+    "container-boot": lambda: part("container_boot").main(),
     "enter": lambda *words: import_module("..oci.entering", __package__).main(*words),
     "operate": lambda name, operation: part("operating").main(name, operation),
     "serve": serve,

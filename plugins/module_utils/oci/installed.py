@@ -20,6 +20,8 @@ LAYER = HOME / "layer"
 CONFIG, FINISHED, PASSED = (LAYER / name for name in ("config.json", "finished", "passed"))
 HOOKS = LAYER / "hooks.json"
 """Exists once `post_start` has begun, and has its error."""
+GIVEN_UP = LAYER / "given-up"
+"""Exists while the policy `on-failure` would not start the container at a boot."""
 RUNTIME = Path("/run/testbed-container")
 PID, HEALTH = RUNTIME / "pid", RUNTIME / "health.json"
 HOSTS = Path("/run/testbed-container-hosts")

@@ -53,8 +53,10 @@ def compare(spec: Spec) -> dict[str, Any]:
 
 
 def is_same_container(installed: Spec, spec: Spec) -> bool:
-    """Whether two specs differ at most in the node's memory, and in the names that 0.12.0 lacked. Pure."""
-    neutral = dict.fromkeys(["node_memory"] if "names" in installed else ["node_memory", "names"])
+    """Whether two specs differ only in what needs no new container, or in the names that 0.12.0 lacked."""
+    neutral = dict.fromkeys(["node_memory", "most_restarts"])
+    if "names" not in installed:
+        neutral["names"] = None
     return {**installed, **neutral} == {**spec, **neutral}
 
 
@@ -73,7 +75,8 @@ def install(spec: Spec) -> None:
     write_json(SPEC, spec)
     for name, text in units(spec).items():
         (UNITS / name).write_text(text, encoding="utf-8")
-    root.run("systemctl", "enable", "--quiet", *units(spec))
+    (UNITS / "multi-user.target.wants" / UNIT).unlink(missing_ok=True)  # up to 0.33.0, it was enabled
+    root.run("systemctl", "enable", "--quiet", ROOT_UNIT, HEALTH_UNIT)
     root.run("systemctl", "restart", *[ROOT_UNIT] * (not keeps_data), HEALTH_UNIT)
 
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from ..paths import AGENT
 from . import groups
-from .installed import CRUN, FINISHED, HOOKS, LAYER, PID, ROOT, RUNTIME, UNIT, Spec
+from .installed import CRUN, FINISHED, GIVEN_UP, HOOKS, LAYER, PID, ROOT, RUNTIME, UNIT, Spec
 
 ROOT_UNIT = "foundation-testbed-container-root.service"
 HEALTH_UNIT = "foundation-testbed-container-health.service"
@@ -24,7 +24,7 @@ Before=foundation-testbed-recover.service
 [Service]
 Type=oneshot
 RemainAfterExit=yes
-ExecStart={COMMAND} boot
+ExecStart={COMMAND}-boot
 ExecStop=-/bin/umount --lazy {ROOT}
 
 [Install]
@@ -83,7 +83,7 @@ def _container(spec: Spec) -> str:
         f'ExecStop=-/bin/sh -c "test -z $$MAINPID || kill -{spec["stop_signal"]} $$MAINPID"',
         "KillSignal=SIGCONT",
     ]
-    own = "\n".join([*(job if spec["is_job"] else server), *groups.unit_settings(spec)])
+    own = "\n".join([*(job if spec["is_job"] else server), *_on_failure(spec), *groups.unit_settings(spec)])
     return f"""[Unit]
 Description=Container of {spec["system"]}
 After=network-online.target {ROOT_UNIT}
@@ -99,7 +99,24 @@ RestartSec=0.5
 RuntimeDirectory={RUNTIME.name}
 SyslogIdentifier={spec["node"]}
 LimitNOFILE=524288
-
-[Install]
-WantedBy=multi-user.target
 """
+
+
+def _on_failure(spec: Spec) -> list[str]:
+    """Return the settings with which the policy `on-failure` gives up, as Docker's does.
+
+    Both count the restarts since the last start by hand or at boot. systemd's own limit would count these
+    starts too, and refuse them. A stop that is pending keeps it from restarting the unit.
+    """
+    if spec["restart"] != "on-failure":
+        return []
+    starting = f"rm -f {GIVEN_UP}"
+    ending = f"test x$$EXIT_STATUS = x0 && touch {GIVEN_UP}"
+    if most := spec.get("most_restarts"):
+        is_last_try = f"test $$(systemctl show --value --property=NRestarts {UNIT}) -ge {most}"
+        starting += f"; {is_last_try} && touch {GIVEN_UP}"
+        ending += f"; {is_last_try} && systemctl stop --no-block {UNIT}"
+    return [
+        f'ExecStartPre=-/bin/sh -c "{starting}; sync {LAYER}"',
+        f'ExecStopPost=-/bin/sh -c "{ending}; true"',
+    ]

@@ -117,6 +117,9 @@ def opened_lab(
         lab.is_copy = number > 1
         if loaded_cluster().twin:
             lab.origins = partial(read_origins, original.home)
+        else:
+            described = (system.containers for system in loaded_cluster().systems.values())
+            lab.origins = partial(tuple, [one for own in described if own for one in own.origins()])
         if cluster.restores:
             repair = partial(_deploy, play, cluster, is_repair=True)
             restorer = restorer_of(variables, cluster, hosts)

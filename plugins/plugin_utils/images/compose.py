@@ -138,7 +138,6 @@ class Project(Strict):
                 for each in services
                 for other, how in each.depends_on.items()
             ),
-            "the number of restarts": any(":" in each.restart for each in services),
             "the separation of networks": any(not one & other for one, other in combinations(networks, 2)),
         }
         return [name for name, is_set in parts.items() if is_set]

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import shlex
+import string
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -18,6 +19,7 @@ from ...module_utils.oci.planned import PlannedContainer
 from ...module_utils.oci.units import COMMAND
 from ...module_utils.values import quoted
 from ..inputs.validation import Source
+from ..records.origins import Origin
 from . import copies, origin
 from .service import Container
 from .spec import merge
@@ -103,6 +105,25 @@ class Containers:
     def on(self, node: str) -> Member:
         """Return what a node runs."""
         return self.members.get(node) or self.members[EVERY_NODE]
+
+    @property
+    def lone_services(self) -> list[str]:
+        """The Compose services that nothing can take over from.
+
+        They have one replica, and no peer of the same image whose name differs only in a number.
+        """
+        servers = [member for member in self.members.values() if member.service and not member.is_job]
+        kinds = [(member.container.image, member.service.rstrip(string.digits)) for member in servers]
+        return [member.service for member, kind in zip(servers, kinds, strict=True) if kinds.count(kind) == 1]
+
+    def origins(self) -> list[Origin]:
+        """Return where the Compose files define the service of each node."""
+        origins = []
+        for node, member in self.nodes.items():
+            placed = self.source.placed(Mistake(f"{member.key}.restart"))
+            place = f"{placed.file}:{placed.line}" if placed.line else str(placed.file)
+            origins.append(Origin(host=node, verb="defined", name=member.service, place=place))
+        return origins
 
     @property
     def start_steps(self) -> list[str]:

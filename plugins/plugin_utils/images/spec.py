@@ -59,7 +59,9 @@ def merge(container: Container, image: Image, is_job: bool = False) -> Spec:
     main = _process(container, inherited, _arguments(container, defaults))
     hooks = {f"hook{n:03}": _process(each, main, each.command) for n, each in enumerate(container.post_start)}
     test = [] if is_job else _health_command(container, defaults)
-    restart = container.restart.partition(":")[0].replace("unless-stopped", "always")
+    policy, _colon, most = container.restart.partition(":")
+    restart = policy.replace("unless-stopped", "always")  # no fault leaves a container stopped by hand
+    limit = {"most_restarts": int(most)} if policy == "on-failure" and int(most or 0) else {}
     return {
         **main,
         **container.spec_part,
@@ -72,6 +74,7 @@ def merge(container: Container, image: Image, is_job: bool = False) -> Spec:
         "init": container.init,
         "is_job": is_job,
         "restart": "on-failure" if is_job and restart != "no" else restart,
+        **limit,
         "stop_signal": container.stop_signal or signal_number(defaults.stop_signal or "TERM"),
         "stop_s": max(container.stop_grace_period, 0.01),
         "tmpfs": container.in_memory,

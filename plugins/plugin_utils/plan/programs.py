@@ -14,6 +14,7 @@ from pydantic import BaseModel
 from ...module_utils.agent.comeback import LONGEST_WAIT_S
 from ...module_utils.linux.engine_containers import engine_of
 from ...module_utils.load.recovery import overtime_s
+from ...module_utils.oci.installed import UNIT as CONTAINER_UNIT
 from ..records.plan import Plan
 from ..records.plan_checks import PlannedCheck
 from ..records.plan_faults import PlannedFault, Program
@@ -40,6 +41,8 @@ def program_of(plan: Plan, host: str, run: str, start_wall_ns: int | None, syste
     }
     if containers := list(filter(engine_of, plan.logs.units_on(host) if host in plan.logs.nodes else ())):
         program["containers"] = containers
+    if CONTAINER_UNIT in plan.restarts.get(host, ()):
+        program["restarts_by_itself"] = True
     if ends_s := [fault.end_s for fault in plan.faults if host in fault.power]:
         program["power_back_s"] = max(ends_s)
     if host == plan.observers[0].name:

@@ -79,6 +79,8 @@ def counter(tmp_path_factory):
     call(folder, "new", "counter", "--compose", "compose.yaml", "--load", "true")
     bug = {"about": "a bug", "variable": "counter_bug", "type": "word", "words": ["none", "server", "client"]}
     edit(folder / "roles/counter/system.yml", options={"bug": bug}, chain_episodes=False)
+    # Test commands are no single requests, so they show no outage.
+    edit(folder / "roles/counter/system.yml", longest_outage=None, single_points={})
     kill = {"type": "process", "action": "kill", "hold": True, "nodes": ["server"], "at": "5s", "for": "3s"}
     edit(
         folder / "scenarios/counter_killed.yml",

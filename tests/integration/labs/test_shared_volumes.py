@@ -39,6 +39,7 @@ services:
     image: docker-archive:app.tar
     command: sh /worker.sh
     user: nobody
+    restart: unless-stopped
     read_only: true
     init: true
     volumes: [media:/media, /media/own, "./word:/media/word:ro", "./spool:/spool:ro"]
@@ -46,6 +47,7 @@ services:
     image: docker-archive:app.tar
     command: python3 -m http.server -d /srv 80
     init: true
+    restart: unless-stopped
     depends_on: [worker]
     volumes: ["media:/srv:ro", ./spool:/spool]
 volumes: {media: {}}

@@ -8,7 +8,7 @@ Each is a module with one function, `diagnose(down)`, that returns None unless t
 
 from __future__ import annotations
 
-from . import container_policy, dependent, enabling, restart_policy, run_folder, start_limit
+from . import compose_policy, container_policy, dependent, enabling, restart_policy, run_folder, start_limit
 
-REMEDIES = (container_policy, enabling, dependent, run_folder, start_limit, restart_policy)
+REMEDIES = (compose_policy, container_policy, enabling, dependent, run_folder, start_limit, restart_policy)
 """A cause comes before those that it may lead to."""

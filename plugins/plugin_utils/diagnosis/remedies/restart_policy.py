@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from ....module_utils.oci.installed import UNIT as CONTAINER_UNIT
 from ...records.exits import Exit
 from .. import places
 from ..diagnosis import Diagnosis, Topic
@@ -40,8 +39,6 @@ def diagnose(down: DownUnit) -> Diagnosis | None:
         return None
     setting = f"RestartPreventExitStatus={ended.status}" if is_covered else f"Restart={down.facts.restart}"
     why = f"systemd does not restart {down.name} after {end_words(ended)} ({setting})."
-    if down.unit == CONTAINER_UNIT:
-        why = f"{down.name} has no restart policy that covers {end_words(ended)}."
     has_exited = ended.code == "exited" or ended.result == "success"
     of_service = (
         [] if is_covered else ["Restart=always" if ended.result == "success" else "Restart=on-failure"]

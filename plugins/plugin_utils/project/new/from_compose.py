@@ -22,7 +22,9 @@ from ...images.notes import new_notes
 from ...images.reading import JOB, Compose, ComposeFile
 from ...images.shared_volumes import sharing_notes
 from ...inputs.validation import InputError, Source
+from ...twin.units_key import single_point_lines
 
+OUTAGE_LINE = "longest_outage: 5s # FILL IN: what one crash, cut or reboot may cost"
 SYSTEM = """---
 # All keys: docs/reference/system.md.
 title: {name}
@@ -32,6 +34,7 @@ compose:
   jobs: {jobs} # FILL IN: the services that run once and exit
 {more}  # images: {{"app:dev": "docker-archive:app.tar"}} # for images that are in no registry or local store
 ports: {{client: {port}}} # FILL IN: the port inside those containers
+{promises}
 chain_episodes: true # a search resets less often; remove this if your client relies on an empty start
 log_errors: ["panic: "] # FILL IN: regular expressions for log lines that fail a run
 """
@@ -44,7 +47,8 @@ compose:
 {more}chain_episodes: true # a search resets less often; remove this if your load relies on an empty start
 # FILL IN: regular expressions for log lines that fail a run. These show bugs in Go and crashed workers.
 log_errors: ["panic: runtime error", "fatal error: ", "PANIC: ", "Segmentation fault"]
-{load}# FILL IN: each check lists what it finds
+{load}{promises}
+# FILL IN: each check lists what it finds
 # always:
 #   no stock is negative: {{in: db, sql: "SELECT * FROM stock WHERE amount < 0"}}
 # eventually:
@@ -113,10 +117,14 @@ def from_compose(
     port = _port(file.project.services[serving[0]]) or 8080
     system, scenario = f"roles/{name}/system.yml", f"scenarios/{name}_killed.yml"
     client = example[system][example[system].index("\nworkloads:") + 1 :]
-    text, killed = SYSTEM.format(name=name, more=more, port=port, **lists) + client, example[scenario]
+    promises = "\n".join([OUTAGE_LINE, *single_point_lines(containers.lone_services)])
+    text, killed = (
+        SYSTEM.format(name=name, more=more, port=port, promises=promises, **lists) + client,
+        example[scenario],
+    )
     if request.load:
         load = yaml.safe_dump({"load": "".join(request.load)}, width=10**6, allow_unicode=True)
-        text = APPLICATION.format(name=name, more=more, load=load, **lists)
+        text = APPLICATION.format(name=name, more=more, load=load, promises=promises, **lists)
         killed = re.sub(r"(?m)^(workload|success_criteria):.*\n( .*\n)*", "", killed)
     return {
         system: text,

@@ -5,6 +5,7 @@ services:
     command: -c listen_addresses=* -c synchronous_commit=on
     volumes: ["data:/var/lib/postgresql", "./pg_hba.conf:/etc/postgresql/15/main/pg_hba.conf:ro"]
     networks: {default: {ipv4_address: 10.84.43.2}}
+    restart: unless-stopped
     healthcheck: {interval: 500ms}
   migrate:
     image: ${REGISTRY}/postgres:test
@@ -15,6 +16,7 @@ services:
     image: ${REGISTRY}/app:test
     env_file: database.env
     user: nobody
+    restart: unless-stopped
     ports: ["8080:80"]
     depends_on: {migrate: {condition: service_completed_successfully}}
 volumes:
