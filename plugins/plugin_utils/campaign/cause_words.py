@@ -41,10 +41,27 @@ def worst_first(findings: Sequence[Certificate]) -> list[Certificate]:
 
 
 def problem_title(finding: Certificate) -> str:
-    """Return what is wrong as a sentence, with the help of the diagnosis."""
+    """Return what is wrong as a sentence, which no other finding of its grid has."""
+    title = _plain_title(finding)
+    return f"{title} ({finding.distinction})" if finding.distinction else title
+
+
+def _plain_title(finding: Certificate) -> str:
     if finding.diagnosis and finding.diagnosis.title:
         return finding.diagnosis.title
     return finding.title
+
+
+def tell_titles_apart(findings: Sequence[Certificate]) -> None:
+    """Give the findings that share a title their cells, or else their names, which all differ."""
+    by_title: dict[str, list[Certificate]] = {}
+    for finding in findings:
+        finding.distinction = ""
+        by_title.setdefault(_plain_title(finding), []).append(finding)
+    for alike in (alike for alike in by_title.values() if len(alike) > 1):
+        have_own_cells = len({finding.first_cell for finding in alike if finding.first_cell}) == len(alike)
+        for finding in alike:
+            finding.distinction = finding.first_cell if have_own_cells else finding.name
 
 
 def safe_remedy(part: Part) -> Remedy | None:

@@ -14,7 +14,7 @@ from ..strategy.grid_campaign import GridCampaign
 from ..strategy.plan_words import fault_words, has_length
 from ..strategy.stages.cell_findings import CellFinding
 from .boot_findings import boot_certificates
-from .grid_tables import cell_with_result
+from .grid_tables import cell_name, cell_with_result
 from .summary import Certificate, CertifiedFault
 
 
@@ -55,6 +55,7 @@ def _of_cell(finding: CellFinding, campaign: GridCampaign, grid: GridResults) ->
         seen=finding.seen,
         cause=tuple(sorted(cause_of(plan, space))) if finding.needs_faults else (),
         cells=[cell_with_result(cell) for cell in cells],
+        first_cell=cell_name(cells[0].id) if cells else "",
         lost=max((cell.lost for cell in cells), default=0),
         longest_s=max((cell.longest_s for cell in cells), default=0.0),
         retried=Tally() if finding.is_confirmed else finding.fresh,

@@ -17,6 +17,7 @@ from ..strategy.loads import load_words
 from ..strategy.plan_words import fault_words, has_length, plan_words
 from ..strategy.search_campaign import SearchCampaign
 from ..strategy.space import Space
+from .cause_words import tell_titles_apart
 from .shared_cause import with_all_units
 from .summary import MOST_ITEMS, Certificate, CertifiedFault, OpenHang, hang_records_name, records_name
 
@@ -39,6 +40,7 @@ def simplest_of_each_cause(findings: Iterable[Certificate]) -> list[Certificate]
     simplest = [_simplest(alike) for alike in groups[:MOST_ITEMS]]
     for place, finding in enumerate(simplest):
         finding.is_further = any(before.kind == finding.kind for before in simplest[:place])
+    tell_titles_apart(simplest)
     return simplest
 
 

@@ -12,10 +12,11 @@ from pathlib import Path
 from ...module_utils.words import counted
 from ..diagnosis.diagnosis import Remedy, TriedFix
 from ..strategy.grid.boots import Missing
-from ..strategy.grid.cell_progress import MAX_VOID_RUNS, cell_records_name
+from ..strategy.grid.cell_progress import MAX_VOID_RUNS, CellProgress, cell_records_name
 from ..strategy.grid.cell_words import cell_text
+from ..strategy.grid.cells import cells_of, plan_of
 from ..strategy.grid.columns import all_columns
-from ..strategy.grid.repeats import is_one_crash, with_longer_crash
+from ..strategy.grid.repeats import needed_stretch
 from ..strategy.grid_campaign import GridCampaign
 from ..strategy.outcome import Outcome
 from ..strategy.trial import Episode, Trial
@@ -48,8 +49,7 @@ class _Trial:
     part: str = ""
     passed: list[Episode] = field(default_factory=list)
     failed: list[Episode] = field(default_factory=list)
-    void: list[str] = field(default_factory=list)
-    """The reason of each void run."""
+    void: list[Episode] = field(default_factory=list)
 
     @property
     def missing_runs(self) -> int:
@@ -91,12 +91,21 @@ class FixTrials:
         return None
 
     def _episode_of(self, trial: _Trial) -> Episode:
-        """Return the episode to run. Its crash may have been too short for the restart that a remedy adds."""
+        """Return the episode to run, with faults that are long enough for a pass.
+
+        A failure needs less time: a crash need not wait for a restart, nor a reboot for a slow shutdown.
+        """
+        space = self._campaign.space
         episode = trial.failing
-        if trial.void and is_one_crash(episode.plan, self._campaign.space):
-            longer = Trial(episode.trial.purpose, with_longer_crash(episode.plan))
-            return episode.model_copy(update={"trial": longer})
-        return episode
+        ids = self._campaign.cells_of(episode.plan)
+        cell = next((cell for cell in cells_of(space) if cell.id in ids), None)
+        if cell is None or trial.part:
+            return episode
+        too_short = CellProgress(space, void=[episode, *trial.void])
+        plan = plan_of(cell, space, needed_stretch(cell, too_short))
+        if plan.duration_ms <= episode.plan.duration_ms:
+            return episode
+        return episode.model_copy(update={"trial": Trial(episode.trial.purpose, plan)})
 
     def record(self, job: Job, outcome: Outcome, records: Path | None) -> None:
         """Count a run."""
@@ -107,7 +116,7 @@ class FixTrials:
         ):
             trial.failed.append(episode)
         elif outcome.void or outcome.site.began_in_outage:
-            trial.void.append(outcome.reason or "the site was already down")
+            trial.void.append(episode)
         else:
             trial.passed.append(episode)
 
@@ -127,8 +136,10 @@ class FixTrials:
             elif len(trial.passed) >= RUNS_TO_PASS:
                 fix.has_held = True
                 fix.text = self._text_of(trial, trial.passed)
+            elif trial.missing_runs:
+                fix.obstacle = obstacle
             else:
-                fix.obstacle = obstacle if trial.missing_runs else trial.void[-1]
+                fix.obstacle = trial.void[-1].outcome.reason or "the site was already down"
             trial.owner.fix = fix
 
     def _text_of(self, trial: _Trial, runs: list[Episode]) -> str:

@@ -154,6 +154,10 @@ class Certificate(BaseModel):
     """The folder with a run that shows it; empty if the resets of a twin have shown it."""
     cells: Annotated[list[str], Field(max_length=MOST_ITEMS)] = []
     """The cells that show it, if it is a finding of `testbed grid`."""
+    first_cell: str = ""
+    """The name of the cell whose run it keeps."""
+    distinction: str = ""
+    """What tells it from another finding of its grid that has the same title."""
     lost: Count = 0
     longest_s: Amount = 0.0
     """The most lost writes and the longest outage of these cells."""

@@ -1,19 +1,24 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Units without a restart policy are one finding, with one file of fixes."""
+"""Units without a restart policy are one finding, with one file of fixes that is tried in a copy."""
 
 from __future__ import annotations
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.module_utils.values import parse_duration
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import publish
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.cause_words import diagnosis_rows
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.cause_words import (
+    diagnosis_rows,
+    problem_title,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.certificates import (
     simplest_of_each_cause,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagnosis import (
     Definition,
+    Diagnosis,
     Remedy,
     Unrestarted,
 )
@@ -21,6 +26,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.remed
     tasks_of,
     tasks_text,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Doubt
 from ansible_collections.foundation.testbed.tests.support.scenes import after_crash
 from ansible_collections.foundation.testbed.tests.support.simulated_grid import Simulation, plan_of, space_of
 from ansible_collections.foundation.testbed.tests.support.simulated_site import site
@@ -109,3 +115,39 @@ def test_a_file_for_units_and_containers_is_a_list_of_tasks_that_also_has_the_co
     container = Remedy(name="restart", unit="shop.docker.service", hosts=[], definitions=definitions)
     text = tasks_text(container, unit)
     assert (yaml.safe_load(text), "restart: always" in text) == (tasks_of(unit), True)
+
+
+def test_two_findings_of_a_grid_never_have_one_title():
+    def changed(said, job):
+        lost = Diagnosis(title="Acknowledged writes are lost")
+        is_cell = job.about.trial.purpose != "measure" and "redis" in said
+        return {"failures": {"lost writes": "Lost."}, "diagnoses": {"lost writes": lost}} if is_cell else {}
+
+    findings = Simulation(space_of(only=["redis", "crashed", "OOM kill"]), changed=changed).summary.findings
+    assert sorted(map(problem_title, findings)) == [
+        "Acknowledged writes are lost (cache/redis OOM kill)",
+        "Acknowledged writes are lost (cache/redis crashed)",
+    ]
+    assert problem_title(simplest_of_each_cause(findings[:1])[0]) == "Acknowledged writes are lost"
+
+
+@pytest.mark.parametrize(("was_late", "trial_runs"), [(True, 2), (False, 4)])
+def test_a_fix_is_tried_with_a_reboot_that_outlasts_a_slow_shutdown(was_late, trial_runs):
+    """A unit that stays down fails its cell even if the reboot was not proved. A pass needs that proof."""
+    stays_down = {"failures": {"server down": "Down."}}
+    stays_down["diagnoses"] = {"server down": after_crash(nginx={"Restart": "no"})}
+
+    def changed(said, job):
+        if "reboot" not in said:
+            return {}
+        if not job.remedies:
+            return stays_down | {"late_s": 45.0 if was_late else 0.0}
+        is_long_enough = parse_duration(job.scenario["conditions"][0]["for"]) > 45
+        return {} if is_long_enough else {"void": Doubt.UNPROVED_FAULT.value, "late_s": 45.0}
+
+    grid = Simulation(
+        space_of(only=["web", "rebooted"]), changed=changed, labs=2, ends_next=lambda jobs: jobs[0]
+    )
+    (finding,) = grid.summary.findings
+    assert finding.fix.has_held
+    assert sum(bool(job.remedies) for job in grid.jobs) == trial_runs
