@@ -135,6 +135,11 @@ class Fault:
         """Return the `variants` for a search of a system."""
         return cls.variants
 
+    @classmethod
+    def cells_for(cls, cluster: ClusterView, system: str) -> Sequence[Cell]:
+        """Return the `cells` for the grid of a system. Only their levels and their words may differ."""
+        return cls.cells
+
     @staticmethod
     def resolve(params: dict[str, Any], cluster: ClusterView, system: str = "") -> dict[str, Any]:
         """Return the parameters with whatever the cluster adds to them; raises ValueError."""

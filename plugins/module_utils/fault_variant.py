@@ -13,6 +13,7 @@ OFTEN, SOMETIMES, RARELY = 0.7, 0.2, 0.1
 FAILOVER, RESTART = "failover", "restart"
 ACTS, BEFORE_POWER_CUT, BEFORE_RESTART = "acts", "before a power cut", "before a restart"
 ROUND, BOOTS, ISOLATES, COLD = "round", "boots", "isolates", "cold"
+CUTS_POWER = "cuts power"
 REDEPLOYS = "redeploys"
 JOBS = "jobs"
 CERTIFICATES = "certificates"
@@ -97,6 +98,7 @@ class Cell(Variant):
     - `is_mild`: attached hosts allow it without a request.
     - `part`: what it also does in the cells with several faults: it hits each host in a `ROUND`, or it
       `BOOTS` a host while another one `ISOLATES` that; with `COLD`, all hosts start at once.
+      One that `CUTS_POWER` does to one host what `COLD` does to all.
       A grid begins with the variants that have `BOOTS`, `CRASHES` or `PAUSES`.
       One that cuts a host `FROM_PEERS` has a cell only for the units whose hosts are connected to each other.
       One that `REDEPLOYS` runs the playbooks of a twin, alone and after other faults.

@@ -10,10 +10,12 @@ from __future__ import annotations
 
 import os
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import replace
 from typing import Any, ClassVar
 
+from ..cluster_view import ClusterView
 from ..fault import NETWORK, NODE, POWER, UNIT, Fault, Row, Targets
-from ..fault_variant import BOOTS, COLD, OFTEN, Cell, Variant
+from ..fault_variant import BOOTS, COLD, CUTS_POWER, OFTEN, Cell, Variant
 from ..mistake import Mistake
 from ..values import Parameter, choice, described, flag
 from ._provider import missing_disk, named, own_disk_problems
@@ -24,6 +26,8 @@ TRIGGER = "/proc/sysrq-trigger"
 NO_TRIGGER = f"{TRIGGER} is not writable"
 OWN_DISK = "the resource limit disk"
 ANY, CONTROLLER = "power: redfish, ipmi or sysrq", "power: redfish or ipmi"
+# A cell stands for a site that has run for long, so it may lose only what was written during its own run.
+CUT_IN_A_CELL = {"action": "off", "lose_unsynced": True, "sync_first": True}
 
 
 @described({"enum": list(ACTIONS)})
@@ -70,15 +74,21 @@ class Power(Fault):
     )  # fmt: skip
     cells: ClassVar[Sequence[Cell]] = (
         Cell(
+            "power-cut", "the power of {nodes} cut", [CUT_IN_A_CELL], shortest_s=2, hidden_by=[UNIT],
+            needs=missing_disk, is_promised=True, title="power cut", place=16, part=[BOOTS, CUTS_POWER],
+            meaning="the host loses its power, and all that it has not synced",
+        ),
+        # Cells with several faults take the last one that `BOOTS`.
+        Cell(
             "rebooted", "{nodes} rebooted", [{"action": "reboot"}], shortest_s=8, hidden_by=[UNIT],
             is_promised=True, title="rebooted", place=12, is_needed=True, part=[BOOTS],
             meaning="the host goes down, and boots again",
         ),
         Cell(
-            "cold-start", "{nodes} switched off", [{"action": "off"}], shortest_s=2, hidden_by=[UNIT],
+            "cold-start", "{nodes} switched off", [CUT_IN_A_CELL], shortest_s=2, hidden_by=[UNIT],
             fewest_members=2, count=lambda members: members, is_outage=True, title="cold start", place=30,
             part=[COLD],
-            meaning="all hosts are switched off, and then boot at once",
+            meaning="all hosts lose their power, and then boot at once",
         ),
     )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (
@@ -126,6 +136,20 @@ class Power(Fault):
             needs={"baremetal": CONTROLLER},
         ),
     )
+
+    @classmethod
+    def cells_for(cls, cluster: ClusterView, system: str) -> Sequence[Cell]:
+        """Return the cells, with `lose_unsynced` only for containers that have disks of their own.
+
+        A machine loses its page cache anyway, and the proof of that fails if its switch is slow. A container
+        without a disk can lose nothing: it has no `power cut`, and its cold start is only a boot.
+        """
+        if all(node in cluster.own_disks for node in cluster.members(system)):
+            return cls.cells
+        plain_cut = {**CUT_IN_A_CELL, "lose_unsynced": False}
+        return [
+            replace(cell, levels=[plain_cut]) if CUT_IN_A_CELL in cell.levels else cell for cell in cls.cells
+        ]
 
     @staticmethod
     def problems(params: Mapping[str, Any]) -> Iterable[Mistake]:

@@ -73,10 +73,10 @@ class StoredFault(BaseModel):
             extra = tuple(
                 (key, tuple(value) if isinstance(value, list) else value) for key, value in own.items()
             )
-        if space.is_swept(sample):
-            extra = point_parameters(self.parameters)
-        if SYNC_FIRST in self.parameters.items():
+        elif SYNC_FIRST in self.parameters.items():
             extra = (SYNC_FIRST,)
+        elif space.is_swept(sample):
+            extra = point_parameters(self.parameters)
         for level in range(len(space.choices[self.variant].variant.levels)):
             fault = DrawnFault(
                 self.at_ms, self.for_ms, self.variant, level, nodes, self.number, self.burst, extra

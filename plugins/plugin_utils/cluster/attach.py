@@ -51,8 +51,9 @@ class Attach(Repository):
     """Addresses that move between hosts."""
     also_faults: list[Annotated[str, AfterValidator(_fault_name)]] = Field(default=[])
     """The faults that you allow besides crashes, stops, pauses and cuts: whole [fault types](faults.md), or
-    columns of the grid, such as `restarted`, `rebooted`, `oom-killed`, `interface-down`, `no-memory`,
-    `no-cpu`, `cold-start` and `cut-from-peers`. `one-program` allows faults on single programs of a unit.
+    columns of the grid, such as `restarted`, `rebooted`, `power-cut`, `oom-killed`, `interface-down`,
+    `no-memory`, `no-cpu`, `cold-start` and `cut-from-peers`. `one-program` allows faults on single programs
+    of a unit.
     """
     also_hit: list[str] = Field(default=[])
     """The single points of failure that faults may hit: tiers of one host, and what `outage.exempt` lists.

@@ -52,7 +52,8 @@ class CallPlans:
 
     def __init__(self, space: Space):
         self._space = space
-        cells = [one.variant for one in cell_choices(of_calls=True).values() if isinstance(one.variant, Cell)]
+        choices = cell_choices(space.cluster, space.system, of_calls=True).values()
+        cells = [one.variant for one in choices if isinstance(one.variant, Cell)]
         self._listing = next(cell.name for cell in cells if LISTS_CALLS in cell.part)
         self.columns = {cell.name: cell for cell in cells if AT_A_CALL in cell.part}
         self.calls: dict[Call, CountedCall] = {}

@@ -52,11 +52,11 @@ def _is_default(variant: Variant, providers: set[str]) -> bool:
     return bool(variant.chance) and suits_providers
 
 
-def cell_choices(of_calls: bool = False) -> dict[str, Choice]:
+def cell_choices(cluster: ClusterView, system: str, of_calls: bool = False) -> dict[str, Choice]:
     """Return the columns of the grid by name: those of its calls, or else all others."""
     choices = {}
     for kind in fault_kinds():
-        for cell in fault_class(kind).cells:
+        for cell in fault_class(kind).cells_for(cluster, system):
             if is_of_calls(cell) == of_calls:
                 choices[cell.name] = Choice(kind, cell)
     return choices

@@ -91,12 +91,12 @@ def _add_choices(space: Space) -> None:
     except ValueError as error:
         raise space.subject.source.refused(mistakes_in(error)) from None
     if StageName.GRID in space.profile.stages and not (search.faults or search.episode):
-        cells = cell_choices()
+        cells = cell_choices(space.cluster, space.system)
         space.choices |= cells
         space.grid_faults = [choice.variant for choice in cells.values() if isinstance(choice.variant, Cell)]
     if not why_no_calls(search, space.profile):
         key = "search.calls" if search.calls else ""
-        for name, cell in cell_choices(of_calls=True).items():
+        for name, cell in cell_choices(space.cluster, space.system, of_calls=True).items():
             space.choices[name] = replace(cell, key=key)
 
 

@@ -8,6 +8,7 @@ the cut has lost of the load. So the two are tried apart, and a plan says which 
 
 from __future__ import annotations
 
+from ...module_utils.fault_variant import Cell
 from .fault_plan import DrawnFault, ExtraParameters, FaultPlan
 from .space import Space
 
@@ -22,7 +23,7 @@ def is_power_cut(fault: DrawnFault, space: Space) -> bool:
 def risks_first_start(plan: FaultPlan, space: Space) -> bool:
     """Return whether a plan, run after a reset, can lose what the first start has written."""
     cuts = [fault for fault in plan.faults if is_power_cut(fault, space)]
-    return bool(cuts) and not any(SYNC_FIRST in cut.extra_parameters for cut in cuts)
+    return bool(cuts) and not any(SYNC_FIRST in space.parameters(cut).items() for cut in cuts)
 
 
 def synced_first(plan: FaultPlan, space: Space) -> FaultPlan:
@@ -36,7 +37,10 @@ def without_sync(plan: FaultPlan, space: Space) -> FaultPlan:
 
 
 def _with_parameters(plan: FaultPlan, parameters: ExtraParameters, space: Space) -> FaultPlan:
+    def has_a_choice(fault: DrawnFault) -> bool:
+        """The cut of a cell always syncs first, and its cell is known by its parameters."""
+        return is_power_cut(fault, space) and not isinstance(space.choices[fault.variant].variant, Cell)
+
     return plan.having(
-        fault._replace(extra_parameters=parameters) if is_power_cut(fault, space) else fault
-        for fault in plan.faults
+        fault._replace(extra_parameters=parameters) if has_a_choice(fault) else fault for fault in plan.faults
     )

@@ -16,6 +16,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.earlie
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.grid_run import URL_RATE, GridRun
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.selection import Selection
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.tests.support.own_files import read_view
 from ansible_collections.foundation.testbed.tests.support.stored_campaigns import unpack
@@ -39,11 +40,14 @@ def take_as_stops(journal):
     journal.write_text("".join(f"{json.dumps(episode)}\n" for episode in episodes))
 
 
-def replayed():
+def replayed(stored):
     """Return the grid that this release makes of the stored runs, compared with the baseline."""
     keys = yaml.safe_load(Path("inventories/site/cluster.yml").read_text())
     cluster = read_view(**keys | {"node_count": len(keys["nodes"]), "twin": keys["twin"] | {"folder": "."}})
     space = build_space(read_subject("site", cluster, None, URL_RATE), cluster, only_grid=True)
+    space.selection = Selection(
+        columns=sorted({cell.column for cell in stored.grid.cells})
+    )  # not the newer ones
     summary = new_summary(space, (1, 1), None, "")
     summary.command = "grid"
     summary.min_episodes = 1
@@ -60,16 +64,15 @@ def released_fields(cell):
     return cell.model_dump(include={"table", "row", "column", "state", "longest_s", "kinds", "records"})
 
 
-@pytest.mark.usefixtures("stored")
-def test_the_same_grid_shows_no_change_against_the_baseline():
-    summary = replayed()
+def test_the_same_grid_shows_no_change_against_the_baseline(stored):
+    summary = replayed(stored)
     assert sum(cell.has_failed for cell in summary.grid.cells) == 10
     assert grid_words.comparison(summary) == [f"Since {summary.earlier.run}: no cell has changed."]
     assert (summary.verdict, summary.status) == ("fail", 0)
 
 
 def test_the_same_runs_make_the_same_cells_and_findings(stored):
-    summary = replayed()
+    summary = replayed(stored)
     assert list(map(released_fields, summary.grid.cells)) == list(map(released_fields, stored.grid.cells))
     assert not any(cell.is_open for cell in summary.grid.cells)
     assert [finding.name for finding in summary.findings] == [finding.name for finding in stored.findings]

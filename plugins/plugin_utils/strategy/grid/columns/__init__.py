@@ -12,6 +12,7 @@ from .....module_utils.fault_variant import (
     AT_A_CALL,
     CERTIFICATES,
     COLD,
+    CUTS_POWER,
     FROM_PEERS,
     ISOLATES,
     JOBS,
@@ -26,6 +27,7 @@ from .cut_from_peers import CutFromPeers
 from .cut_off import CutOff
 from .no_fault import NoFault
 from .playbooks import Playbooks, PlaybooksAfterFailover, PlaybooksAfterReboot
+from .power_cut import PowerCut
 from .rehearsals import OfAllHosts, Replaced
 from .rolling_partition import RollingPartition
 from .single_fault import SingleFault
@@ -42,6 +44,7 @@ _BY_PART = {
     ISOLATES: CutOff,
     FROM_PEERS: CutFromPeers,
     COLD: ColdStart,
+    CUTS_POWER: PowerCut,
     AT_A_CALL: AtACall,
     JOBS: OfAllHosts,
     CERTIFICATES: OfAllHosts,
