@@ -27,6 +27,8 @@ WRAPPED = (
     "SIGSYS",
 )
 """Signals that a shell or an init reports as the status 128 + n. A JVM ends so on SIGTERM, in good order."""
+TOLD_TO_END = ("SIGHUP", "SIGINT", "SIGTERM")
+"""The status 128 + n of these is no error, as systemd takes the signals themselves for none."""
 HOST_KILLER = "the OOM killer of the host, outside the node's own limit"
 
 Killer = Literal["own", "host", "either"]
@@ -39,7 +41,9 @@ class Cause(NamedTuple):
     words: str
     verdict: Verdict
     remark: str = ""
-    """The key of `system.yml` that has changed the verdict, as a clause."""
+    """What has changed the verdict, as a clause."""
+    is_error: bool = False
+    """Whether the server has given up by itself, and `system.yml` does not accept that."""
 
 
 def killer_of(kills: OomKills, provider: object) -> Killer:
@@ -67,7 +71,8 @@ def cause_of(one: Exit, killers: Sequence[tuple[OomKills, Killer]]) -> Cause | N
     if signal:
         return Cause((signal,), f"died by {signal}", "fail")
     if one.code:
-        return Cause((one.status,), f"exited with status {one.status}", "pass")
+        is_error = one.status != 0 and SIGNALS.get(one.status - 128) not in TOLD_TO_END
+        return Cause((one.status,), f"exited with status {one.status}", "pass", is_error=is_error)
     if one.is_hidden:
         return Cause((), "ended in a way that the `-` in its ExecStart hides", "pass")
     if one.result == "protocol":
@@ -85,18 +90,21 @@ def signal_of(one: Exit) -> str | None:
     return wrapped if wrapped in WRAPPED else None
 
 
-def by_rules(cause: Cause, one: Exit, rules: ExitRules) -> Cause:
-    """Return a cause with the verdict that `system.yml` gives it."""
+def by_rules(cause: Cause, one: Exit, rules: ExitRules, is_calm: bool) -> Cause:
+    """Return a cause with its verdict under `system.yml`; `is_calm` means that no fault explains an error."""
     may_be_crash = one.is_hidden and not rules.never_exits
-    if cause.verdict == "unknown" or (cause.verdict == "pass" and not rules.never_exits and not may_be_crash):
+    is_harmless = cause.verdict == "pass" and not (cause.is_error or rules.never_exits or may_be_crash)
+    if cause.verdict == "unknown" or is_harmless:
         return cause
     if any(_allows(allowed, cause, one) for allowed in rules.allowed_crashes):
-        return cause._replace(verdict="pass", remark=", which allowed_crashes accepts,")
-    if cause.verdict == "pass" and may_be_crash:
+        return cause._replace(verdict="pass", remark=", which allowed_crashes accepts,", is_error=False)
+    if cause.verdict == "fail":
+        return cause
+    if may_be_crash:
         return cause._replace(verdict="unknown")
-    if cause.verdict == "pass":
+    if rules.never_exits:
         return cause._replace(verdict="fail", remark=", despite never_exits,")
-    return cause
+    return cause._replace(verdict="fail", remark=", while no fault was active,") if is_calm else cause
 
 
 def _allows(allowed: AllowedCrash, cause: Cause, one: Exit) -> bool:

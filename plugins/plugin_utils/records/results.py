@@ -373,6 +373,8 @@ class ServerExit(Part):
     count: int = 1
     """How often the server ended in this way; the time and the lines are those of the first."""
     lines: list[str] = []
+    is_error: bool = False
+    """Whether it exited with an error status that `allowed_crashes` does not accept."""
     verdict: Verdict
     reason: str
 

@@ -7,16 +7,21 @@ from __future__ import annotations
 import json
 import random
 from datetime import UTC, datetime
+from unittest import mock
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge import disturbed
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.evidence import RunEvidence
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.exit_causes import killer_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.outages import Outages
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import crashes
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.exit_rules import ExitRules
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.exits import NodeExits, OomKills
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage import Outage
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan_faults import PlannedFault
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import ServerExit
-from ansible_collections.foundation.testbed.tests.support.small_run import by_rule, judge
+from ansible_collections.foundation.testbed.tests.support.small_run import by_rule, judge, judged_fault
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
 from pydantic import ValidationError
 
@@ -43,11 +48,11 @@ def fault(kind, program, node="n1"):
     )  # fmt: skip
 
 
-def judged(*exits, faults=(), ledger=(), kills=(), **rules):
-    plan = PLAN.model_copy(update={"faults": list(faults), "exits": ExitRules(**rules)})
+def judged(*exits, faults=(), ledger=(), kills=(), run=None, plan=PLAN, **rules):
+    plan = plan.model_copy(update={"faults": list(faults), "exits": ExitRules(**rules)})
     record = NodeExits(exits=list(exits), oom_kills=list(kills), unrecorded=[])
     entries = [{"node": "n1", "fault": "one", **entry} for entry in ledger]
-    records = {"exits": {"n1": record}, "ledger": entries, "run": {"provider": "container"}}
+    records = {"exits": {"n1": record}, "ledger": entries, "run": {"provider": "container", **(run or {})}}
     evidence = by_rule(crashes, plan, **records)
     assert not any(one.doubt == "incomplete records" for one in evidence.judged), evidence.judged
     return evidence.parts(ServerExit)
@@ -75,10 +80,90 @@ def verdicts(*exits, **keys):
         ({**KILLED, "result": "timeout"}, "pass", "after a timeout"),
     ],
 )
-def test_a_signal_is_a_crash_and_a_status_is_only_noted(how, verdict, words):
+def test_a_signal_is_a_crash_and_a_stored_run_only_notes_a_status(how, verdict, words):
     (one,) = judged(ended(**how))
     assert one.verdict == verdict and words in one.reason
     assert verdicts(ended(**how), never_exits=True) == ["fail"]
+
+
+NEW_RUN = {"judges_error_exits": True}
+
+
+@pytest.mark.parametrize(
+    ("how", "verdict"),
+    [
+        (status(1), "fail"),
+        (status(255), "fail"),
+        (status(143), "pass"),
+        ({"result": "success"}, "pass"),
+        ({**KILLED, "result": "timeout"}, "pass"),
+    ],
+)
+def test_an_error_without_any_fault_fails_and_an_orderly_end_does_not(how, verdict):
+    assert verdicts(ended(**how), run=NEW_RUN) == [verdict]
+
+
+def test_an_error_passes_if_it_is_allowed_or_the_server_was_told_to_stop():
+    (allowed,) = judged(ended(**status(1)), run=NEW_RUN, allowed_crashes=[{"by": 1}])
+    assert (allowed.verdict, allowed.is_error) == ("pass", False)
+    assert verdicts(ended(**status(1)), run=NEW_RUN, allowed_crashes=[{"by": 2}]) == ["fail"]
+    assert verdicts(ended(**status(1), asked=True), run=NEW_RUN) == []
+
+
+def error_at(at_s, run=None, **keys):
+    (one,) = judged(ended(at_s, **status(1)), run=NEW_RUN | (run or {}), **keys)
+    return one.verdict
+
+
+@pytest.mark.parametrize(
+    "other",
+    [
+        fault("process", KILL, "n2"),
+        fault("process", {"action": "kill", "units": ["other.service"]}),
+        fault("partition", {}),
+        fault("power", {"action": "reboot"}, "n2"),
+    ],
+    ids=["another host", "another unit", "the network", "a boot"],
+)
+def test_any_fault_explains_an_error_until_30_s_after_its_nodes_have_recovered(other):
+    draw = random.Random(2)
+    for _ in range(50):
+        at_s, gone_s = draw.uniform(5, 60), draw.uniform(12, 20)
+        ledger = [{"event": "gone", "node": other.targets[0], "t_s": gone_s}]
+        with mock.patch.object(disturbed, "may_not_have_ended", return_value=False):
+            verdict = error_at(at_s, faults=[other], ledger=ledger)
+        assert (verdict == "pass") == (9.75 <= at_s <= gone_s + 30)
+    assert error_at(11, faults=[other], never_exits=True) == "fail"
+
+
+def test_a_fault_that_found_no_target_explains_no_error():
+    idle = [{"event": "idle", "node": "n2", "t_s": 9.9}]
+    assert error_at(11, faults=[fault("process", KILL, "n2")], ledger=idle) == "fail"
+
+
+def test_a_playbook_explains_an_error_for_as_long_as_it_really_ran():
+    ran = judged_fault(id="one", applied_s=10, reverted_s=70)
+    with mock.patch.object(RunEvidence, "faults", [ran]):
+        found = [
+            error_at(at_s, faults=[fault("action", {"name": "redeploy"}, "n2")]) for at_s in (9, 99, 101)
+        ]
+    assert found == ["fail", "pass", "fail"]
+
+
+@pytest.mark.parametrize(("from_s", "verdict"), [(12.5, "pass"), (30, "fail")])
+def test_the_outage_after_a_fault_prolongs_it_but_a_later_one_does_not(from_s, verdict):
+    outages = Outages([Outage(from_s=from_s, to_s=60, proved_s=30)])
+    ran = judged_fault(id="one", applied_s=10, reverted_s=12)
+    with mock.patch.multiple(RunEvidence, outages=outages, faults=[ran]):
+        assert error_at(80, faults=[fault("process", KILL, "n2")]) == verdict
+
+
+def test_the_episode_before_or_the_boot_of_a_site_explains_an_early_error():
+    site = PLAN.model_copy(deep=True)
+    site.site.groups = [mock.Mock()]
+    for keys in ({"run": {"follows": "own-1"}}, {"run": {"episode": True}, "plan": site}):
+        assert [error_at(at_s, **keys) for at_s in (-2, 29, 31)] == ["pass", "pass", "fail"]
+    assert error_at(1, run={"episode": True}) == error_at(1, plan=site) == "fail"
 
 
 def test_an_exit_of_unknown_cause_is_excused_only_by_a_fault_at_that_time():
@@ -227,7 +312,7 @@ def test_a_crash_fails_the_run_with_the_lines_before_it(tmp_path):
     assert results.reasons[0].endswith("die") and "\x1b" not in results.reasons[0]
 
 
-def test_another_exit_is_a_note(tmp_path):
+def test_a_run_of_an_earlier_release_keeps_its_note_on_an_error(tmp_path):
     results = judge(stored_run(tmp_path, {"n2": {**NOTHING, "exits": [ended(**status(1))]}}))
     assert (results.verdict, results.notes) == ("pass", ["db on n2 exited with status 1 at 11.0 s."])
 

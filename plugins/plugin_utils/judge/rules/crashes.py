@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""No server crashes."""
+"""No server crashes, or exits with an error while no fault is active."""
 
 from __future__ import annotations
 
@@ -17,6 +17,7 @@ from ...records.judgement import (
 )
 from ...records.last_lines import quotable
 from ...records.results import ServerExit
+from ..disturbed import disturbed_periods, is_disturbed
 from ..evidence import RunEvidence
 from ..excuses import apply_excuses
 from ..exit_causes import HOST_KILLER, Cause, by_rules, cause_of, killer_of, signal_of
@@ -36,12 +37,15 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
 
 def _of_node(node: str, record: NodeExits, evidence: RunEvidence) -> Iterator[Judgement]:
     killers = [(kills, killer_of(kills, evidence.records.run.get("provider"))) for kills in record.oom_kills]
+    judges_errors = bool(evidence.records.run.get("judges_error_exits"))
+    disturbed = disturbed_periods(evidence) if judges_errors and record.exits else []
     ends = []
     for server_exit in record.exits:
         if _is_orderly_stop(server_exit):
             continue
         if cause := cause_of(server_exit, killers):
-            ends.append((server_exit, by_rules(cause, server_exit, evidence.plan.exits)))
+            is_calm = judges_errors and not is_disturbed(server_exit.at_s, disturbed)
+            ends.append((server_exit, by_rules(cause, server_exit, evidence.plan.exits, is_calm)))
     singles = apply_excuses((_single(node, one, cause) for one, cause in ends), evidence)
     alike: dict[object, list[tuple[Judgement, Exit, Cause]]] = {}
     for judgement, (one, cause) in zip(singles, ends, strict=True):
@@ -97,6 +101,7 @@ def _counted(judgement: Judgement, first: Exit, cause: Cause, count: int) -> Jud
         at_s=first.at_s,
         count=count,
         lines=lines,
+        is_error=cause.is_error,
         verdict=judgement.verdict,
         reason="",
     )
