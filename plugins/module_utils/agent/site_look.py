@@ -78,7 +78,7 @@ def look(units: Sequence[str], seconds: float, counts: bool, meanwhile: Callable
         "addresses": [*addresses(), *container_look.addresses_of(containers)],
         "announced": [str(address.ip) for address in announced_addresses()],
         "port_range": widened_range(),
-        "running": [unit for unit in units if not stopped_unit([unit])],
+        "running": [unit for unit in units if not (states[unit].is_going_down or stopped_unit([unit]))],
         "abandoned": [unit for unit, state in states.items() if state.is_abandoned],
     }
 

@@ -59,6 +59,10 @@ class Effect:
         """Return the units that are shutting down in good order, which takes time."""
         return _process_units.being_stopped(self.before, self.now)
 
+    def waiting_to_stop(self) -> list[str]:
+        """Return the units whose stop waits for that of others. This proves no fault; a longer one may."""
+        return [name for name, state in self.now.items() if state.is_going_down and not state.stopping]
+
     def of_signal(self, may_be_survived: bool) -> Proof:
         """Check that the processes have ended after a single signal.
 

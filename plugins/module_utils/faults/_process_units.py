@@ -73,6 +73,18 @@ def must_run(undo: Undo, others: Iterable[Undo]) -> list[str]:
     return [name for name, ran in undo["units"].items() if ran and name not in kept]
 
 
+def recovery_of(undo: Undo, others: Sequence[Undo]) -> tuple[bool, bool]:
+    """Return whether all units that must run are up, and whether systemd still has to stop any on request.
+
+    The latter also counts their dependents.
+    """
+    states = service_units.show(must_run(undo, others))
+    kept = _left_alone(others)
+    dependents = service_units.show([name for name in undo.get("dependents", ()) if name not in kept])
+    is_stopping = any(state.is_going_down and state.job for state in (*states, *dependents))
+    return all(state.up for state in states), is_stopping
+
+
 def start_again(undo: Undo, others: Sequence[Undo]) -> list[str]:
     """Start the units that must run, even if systemd has given up on them, and then their dependents.
 

@@ -431,6 +431,8 @@ class ProcessFault(Fault):
         effect = Effect(self.hits, self.before, now)
         evidence = {**effect.figures(self.began_s), **self._proof(effect)}
         evidence["present"] = evidence["present"] and self.marker.exists()
+        if self.action in BY_SYSTEMD and (waiting := effect.waiting_to_stop()):
+            evidence["stopping"] = [*evidence.get("stopping", ()), *waiting]
         return evidence
 
     def _proof(self, effect: Effect) -> dict[str, Any]:
@@ -492,16 +494,18 @@ class ProcessFault(Fault):
     async def recovered(self) -> bool:
         """Whether, within 15 s, every unit that ran before runs again or is kept down by another fault.
 
-        systemd starts a unit only when it has stopped, so the time counts from then.
+        systemd starts a unit only when it has stopped, so the time counts from then. The units that went down
+        with it must have finished stopping too, or they would disturb the next run.
         """
         deadline_s = time.monotonic() + RECOVERY_S
         latest_s = deadline_s + LONGEST_STOP_S
         while True:
-            ran = _process_units.must_run(self.undo(), ACTIVE.records(but=self.name))
-            states = await asyncio.get_running_loop().run_in_executor(None, service_units.show, ran)
-            if all(state.up for state in states):
+            others = ACTIVE.records(but=self.name)
+            are_up, is_stopping = await asyncio.get_running_loop().run_in_executor(
+                None, _process_units.recovery_of, self.undo(), others
+            )
+            if are_up and not is_stopping:
                 return True
-            is_stopping = any(state.stopping and state.job for state in states)
             if is_stopping:
                 deadline_s = min(time.monotonic() + RECOVERY_S, latest_s)
             if time.monotonic() > deadline_s:

@@ -80,6 +80,11 @@ class UnitState:
         """Whether systemd has begun to stop it, and waits for its processes or its `ExecStop`."""
         return self.active == "deactivating"
 
+    @property
+    def is_going_down(self) -> bool:
+        """Whether it is stopping, or still runs only because its stop or restart waits for other units."""
+        return self.stopping or (self.active == "active" and self.job)
+
 
 def parse_show(text: str) -> list[UnitState]:
     """Return the states of units from the output of `systemctl show`, one block of lines per unit."""

@@ -246,6 +246,17 @@ def test_units_run_again_although_the_stop_of_one_still_waits_at_the_heal(node, 
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("program", [STOP, {"action": "restart"}])
+def test_a_fault_does_not_end_while_its_unit_waits_for_a_dependent_to_stop(node, start_units, program):
+    server = ["[Service]", "ExecStart=sleep infinity"]
+    dependent = ["[Unit]", "Requires=engine.service", "After=engine.service", *server, "ExecStop=sleep 15"]
+    engine, stack = start_units({"engine.service": server, "stack.service": dependent})
+    last = proof(stage(node, NODE, [process(1, 3, units=[engine], **program)], pace=1).finish())
+    assert "deactivating" not in node.on(NODE, f"systemctl show -p ActiveState {engine} {stack}")
+    assert last["stopping"] == [engine]
+
+
+@pytest.mark.slow
 def test_a_signal_that_is_ignored_proves_nothing_without_a_stop(node, slow_unit):
     last = proof(stage(node, NODE, [process(1, 4, action="terminate", units=[slow_unit])]).finish())
     assert not last["effective"] and "stopping" not in last

@@ -1,0 +1,43 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A process fault has ended only when systemd has nothing left to stop for it."""
+
+from dataclasses import replace
+from unittest import mock
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.faults import _process_units
+from ansible_collections.foundation.testbed.plugins.module_utils.linux.service_units import UnitState
+
+RUNNING = UnitState("", "loaded", "active", "running", 7, 0, "a", 1.0, job=False)
+WAITING = replace(RUNNING, job=True)
+STOPPING = replace(WAITING, active="deactivating", sub="stop")
+STARTING = replace(WAITING, active="activating", sub="start")
+UNDO = {"units": {"engine.service": True}, "dependents": ["stack.service"]}
+
+
+def recovery(engine, stack, others=()):
+    states = {"engine.service": engine, "stack.service": stack}
+    with (
+        mock.patch.object(_process_units.service_units, "show", lambda names: [states[one] for one in names]),
+        mock.patch.object(_process_units, "managed_units", set),
+    ):
+        return _process_units.recovery_of(UNDO, others)
+
+
+@pytest.mark.parametrize(
+    ("engine", "stack", "is_stopping"),
+    [
+        (RUNNING, RUNNING, False),
+        (STARTING, STARTING, False),
+        (WAITING, RUNNING, True),
+        (RUNNING, STOPPING, True),
+    ],
+)
+def test_a_unit_that_is_up_may_still_have_its_stop_ahead(engine, stack, is_stopping):
+    assert recovery(engine, stack) == (True, is_stopping)
+
+
+def test_a_dependent_that_another_fault_stops_is_not_waited_for():
+    other = {"hold": True, "units": {"stack.service": True}}
+    assert recovery(RUNNING, STOPPING, [other]) == (True, False)
