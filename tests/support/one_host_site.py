@@ -46,13 +46,14 @@ FURTHER_JOBS = r"""
         content: "[Timer]\nOnCalendar=*-*-* 03:00\n[Install]\nWantedBy=timers.target\n"
       loop: *timers
     - systemd: {name: "{{ item }}.timer", enabled: true, state: started, daemon_reload: true}
-      loop: [fine, failing, once, cold-backup, skipped]
+      loop: [fine, failing, once, cold-backup, skipped, needy]
     - systemd: {name: chatty, state: started}
     - systemd: {name: standby.timer, enabled: false}
   vars:
     agent: /bin/sh -c 'while sleep 8; do curl -s http://metrics.example.net/; done'
     timers:
       skipped: "ExecCondition=/bin/false\nExecStart=/bin/true"
+      needy: "ExecStart=/bin/true\n[Unit]\nRequires=failing.service\nAfter=failing.service"
       fine: ExecStart=/bin/true
       failing: ExecStart=/bin/ls /no/such/folder
       forgotten: ExecStart=/bin/true

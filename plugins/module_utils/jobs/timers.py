@@ -11,7 +11,7 @@ import time
 from collections.abc import Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
-from typing import Any
+from typing import Any, Optional
 
 from ..linux.service_units import systemctl
 from . import supervising
@@ -27,7 +27,7 @@ OF_A_TIMER = (
 )
 OF_A_SERVICE = (
     "LoadState,ActiveState,SubState,FragmentPath,DropInPaths,ExecStart,ExecStartPre,ExecStartPost,Job,Result,"
-    "RemainAfterExit,ConditionResult,ExecMainStatus,InactiveExitTimestampMonotonic"
+    "RemainAfterExit,ConditionResult,ExecMainStatus,InactiveExitTimestampMonotonic,Requires,Requisite,BindsTo"
 )
 STARTED = "InactiveExitTimestampMonotonic"
 AT_REST = ("inactive", "failed")
@@ -144,7 +144,11 @@ def job_state(handle: dict[str, Any]) -> dict[str, Any]:
         return {"has_ended": False}
     is_skipped = service.get("ConditionResult") == "no" or service.get("Result") == "exec-condition"
     if is_skipped or service.get(STARTED) == handle["earlier_start"]:
-        return {"has_ended": True, "obstacle": "a condition or a dependency of its service is not met"}
+        failure = None if is_skipped else _failed_requirement(service, handle)
+        return failure or {
+            "has_ended": True,
+            "obstacle": "a condition of its service is not met, or a mount or a device is missing",
+        }
     unit = (
         f"_SYSTEMD_USER_UNIT={handle['service']}" if handle["user"] else f"_SYSTEMD_UNIT={handle['service']}"
     )
@@ -154,6 +158,17 @@ def job_state(handle: dict[str, Any]) -> dict[str, Any]:
         output = supervising.journal_of(since, f"--unit={handle['service']}")
     status = max(int(service.get("ExecMainStatus") or 0), 1) if has_failed else 0
     return {"has_ended": True, "status": status, "output": output}
+
+
+def _failed_requirement(service: Properties, handle: dict[str, Any]) -> Optional[dict[str, Any]]:
+    """Return the state of a job that systemd has not started, as a service that it requires has failed."""
+    required = " ".join(service.get(key, "") for key in ("Requires", "Requisite", "BindsTo")).split()
+    for unit in (name for name in required if name.endswith(".service")):
+        if _show(unit, "ActiveState", handle["user"]).get("ActiveState") == "failed":
+            field = "_SYSTEMD_USER_UNIT" if handle["user"] else "_SYSTEMD_UNIT"
+            log = supervising.journal_of(f"--since=@{handle['began_s']:.3f}", f"{field}={unit}")
+            return {"has_ended": True, "status": 1, "output": f"It requires {unit}, which has failed.\n{log}"}
+    return None
 
 
 def stop_job(handle: dict[str, Any], has_ended: bool) -> None:

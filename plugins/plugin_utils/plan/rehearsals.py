@@ -80,7 +80,7 @@ def declared_rehearsal(kind: str, system: str, host: str, cluster: ClusterView) 
         "kind": kind,
         **{name: _step(step, system, host, cluster) for name, step in steps.items() if step},
         "kept_folder": own.kept_folder or "",
-        "is_promised": own.rejoins or bool(own.backup) or not has_peers(host, system, cluster),
+        "is_promised": bool(own.rejoins or own.deploy or own.backup) or not has_peers(host, system, cluster),
     }
 
 
@@ -104,6 +104,11 @@ def undeclared_rehearsals(plan: Plan, cluster: ClusterView) -> Iterator[Mistake]
             continue
         kind = cluster.actions.get(system, {}).get(str(fault.params.get("name")), {}).get("rehearsal")
         declared = kind and fault.targets and declared_rehearsal(kind, system, fault.targets[0], cluster)
-        if not declared or fault.rehearsal != PlannedRehearsal.model_validate(declared):
+        if not declared or _what_it_runs(fault.rehearsal) != _what_it_runs(PlannedRehearsal(**declared)):
             allowed = "that of a twin in containers, with the steps of its system.yml"
             yield Mistake(f"faults[{place}].rehearsal", given=fault.rehearsal.kind, allowed=allowed)
+
+
+def _what_it_runs(rehearsal: PlannedRehearsal) -> Entry:
+    """Return a rehearsal without its promise, which a saved plan keeps."""
+    return rehearsal.model_dump(exclude={"is_promised"})

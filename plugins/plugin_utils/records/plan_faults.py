@@ -65,7 +65,7 @@ class PlannedRehearsal(Strict):
     restore: PlannedStep | None = None
     kept_folder: str = ""
     is_promised: bool = True
-    """Whether the site must end as it began. A replaced host with peers need not rejoin them."""
+    """Whether the site must end as it began. If not, the peers of a replaced host may refuse it."""
 
 
 class PlannedFault(Strict):

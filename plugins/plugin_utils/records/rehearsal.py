@@ -25,7 +25,9 @@ class Status(StrEnum):
     PASSED = "passed"
     FAILED = "failed"
     NOT_CHECKED = "not checked"
-    """It fails nothing, but the cell has not passed either."""
+    """The twin cannot judge it. It fails nothing, but the cell has not passed either."""
+    UNDECIDED = "undecided"
+    """It has gone wrong in a way that the judge's other rules decide on. It prevents a pass."""
     LISTED = "listed"
     """It is no part of the test."""
 
@@ -62,7 +64,7 @@ class Rehearsal(BaseModel):
     unsaved_s: tuple[FiniteFloat, FiniteFloat] | None = None
     """From the start of a backup to the end of its restore. The writes of that period may be lost."""
     left_out: list[str] = []
-    """The new host, if it has not rejoined its peers and need not."""
+    """The new host, if it has not rejoined its peers. Its item says why, and the others are judged."""
     lacks_host: bool = False
     """Whether the twin has kept a host without peers from being set up, so that the site cannot be judged."""
 
@@ -88,6 +90,6 @@ class Rehearsal(BaseModel):
 
 
 def left_out_of(folder: Path) -> list[str]:
-    """Return the host that a run has replaced, if that host has not come back, and need not."""
+    """Return the host that a run has replaced, if that host has not rejoined its peers."""
     rehearsal = Rehearsal.read(folder)
     return rehearsal.left_out if rehearsal else []

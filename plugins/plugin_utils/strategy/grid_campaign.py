@@ -70,7 +70,6 @@ class GridCampaign(Campaign):
         grid = super().whole_grid
         titles = {column.stored_title: column.title for column in all_columns().values()}
         grid.lack = grid.gap if self.calls.unlisted else self.space.selection.lack(grid, titles)
-        grid.offers = [line for column in all_columns().values() for line in column.offers(self.space)]
         return grid
 
     def chain_length(self, episode: Episode) -> int:

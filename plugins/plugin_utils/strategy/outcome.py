@@ -72,7 +72,7 @@ class Explanations(_Record):
 
 
 class Rehearsed(_Record):
-    """What a cell shows of a rehearsal: its result in a few `words`, and what it has left open or listed."""
+    """What a cell shows of a rehearsal: its result in a few `words`, and what it has not checked."""
 
     words: str
     notes: list[str] = []
@@ -107,8 +107,12 @@ class SiteFacts(_Record):
     """Whether a unit had not come back by itself before a heal."""
     two_holders_s: float = 0.0
     """For how long two hosts held one floating address, if that was worth a note."""
-    was_still_stopping: bool = False
-    """Whether systemd was still stopping a unit at a heal, so that its outage may come later."""
+    slow_stop_s: float = 0.0
+    """If systemd was still stopping a unit at a heal, and the run has not watched it return: the time from
+    the start of that fault to its real end. The outage may have come after the load.
+    """
+    has_tolerated_errors: bool = False
+    """Whether a server exited with an error that a fault elsewhere, or a boot, may explain."""
     late_s: float = 0.0
     """By how much an unproved fault began late, at most. A reboot begins once its host has shut down."""
     redeployed: Redeployed | None = None

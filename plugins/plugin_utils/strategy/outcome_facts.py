@@ -11,6 +11,7 @@ from ..judge.holdings import overlaps, unexplained
 from ..judge.machine import cannot_carry, starvation_words
 from ..judge.outages import longest
 from ..judge.rules.floating_addresses import WORTH_A_NOTE_S
+from ..records.ledger_entry import number
 from ..records.outage import FaultCost
 from ..records.rehearsal import Status
 from ..records.results import Results
@@ -47,7 +48,8 @@ def site_facts(results: Results, records: RunRecords) -> SiteFacts:
         back_s=_back_s(results, records),
         stayed_down=any(fault.stayed_down for fault in results.faults),
         two_holders_s=_two_holders_s(results, records),
-        was_still_stopping=_was_still_stopping(results),
+        slow_stop_s=_slow_stop_s(results, records),
+        has_tolerated_errors=any(one.is_error and one.verdict == "pass" for one in results.exits),
         late_s=max((fault.late_ms or 0.0 for fault in results.faults if not fault.proved), default=0) / 1000,
         redeployed=Redeployed.of(results),
         rehearsed=_rehearsed(results),
@@ -94,13 +96,12 @@ def _rehearsed(results: Results) -> Rehearsed | None:
     rehearsal = results.rehearsal
     if rehearsal is None:
         return None
-    notes = [item.sentence for item in rehearsal.having(Status.NOT_CHECKED, Status.LISTED)]
-    is_checked = not rehearsal.having(Status.NOT_CHECKED)
+    notes = [item.sentence for item in rehearsal.having(Status.NOT_CHECKED)]
     has_restored = rehearsal.unsaved_s is not None
     return Rehearsed(
         words=rehearsal.words,
         notes=notes[:MAX_NOTES],
-        is_checked=is_checked,
+        is_checked=not notes,
         has_restored=has_restored,
         has_passed_parts=bool(rehearsal.having(Status.PASSED)),
     )
@@ -133,9 +134,16 @@ def _two_holders_s(results: Results, records: RunRecords) -> float:
     return round(longest_s, 1) if longest_s > WORTH_A_NOTE_S else 0.0
 
 
-def _was_still_stopping(results: Results) -> bool:
-    nodes = (node for fault in results.faults for node in fault.evidence.nodes.values())
-    return any(node.figures.get("stopping") for node in nodes)
+def _slow_stop_s(results: Results, records: RunRecords) -> float:
+    lengths_s = [0.0]
+    for fault in results.faults:
+        # The load of a single point of failure goes on until its units have stopped, and run again.
+        was_watched = fault.proved and results.serving_again is not None
+        if any(node.figures.get("stopping") for node in fault.evidence.nodes.values()) and not was_watched:
+            own = (entry for entry in records.ledger if entry.get("fault") == fault.id)
+            last_s = max((number(entry.get("t_s"), 0.0) for entry in own), default=0.0)
+            lengths_s.append(last_s - (fault.applied_s or 0.0))
+    return round(max(lengths_s), 3)
 
 
 def _missed_faults(results: Results) -> list[str]:

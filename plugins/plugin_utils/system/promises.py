@@ -27,7 +27,7 @@ from .connection_strings import is_refused_as_command
 from .outage import OutageTerms
 from .own_load import AnyLoad, OwnLoad, OwnPassword, Time
 from .passwords import Secret, parse_secret
-from .rehearse import Rehearsing
+from .rehearse import Rehearse, Rehearsing
 
 MOST_CHECKS = 20
 MAX_LOADS = 8
@@ -292,8 +292,10 @@ class LoadAndPromises(HandWritten):
     """The tiers, services or hosts that [nothing can take over from](outages.md#single-points-of-failure),
     each with the time within which it must serve again by itself, such as `{db: 60s}`.
     """
-    rehearse: Rehearsing = None
-    """`true` lets a twin's grid [run its jobs, renew its certificates and replace hosts](rehearsals.md)."""
+    rehearse: Rehearsing = Rehearse()
+    """How a twin's grid [runs its jobs, renews its certificates and replaces hosts](rehearsals.md). `false`
+    turns that off. Default: `true`
+    """
     outage: OutageTerms = OutageTerms()
     """What counts as an outage, and where `longest_outage` applies."""
     restarts: Annotated[list[str] | None, BeforeValidator(_restarted)] = None

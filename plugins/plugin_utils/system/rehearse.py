@@ -69,7 +69,7 @@ class Replacement(HandWritten):
     Default: `twin.playbooks`
     """
     rejoins: bool = False
-    """For a host with peers: whether `deploy` must succeed, and the host must rejoin its peers."""
+    """Whether it is a finding even if its peers refuse the new host. With `deploy`, it always is."""
 
     @model_validator(mode="after")
     def _has_both_or_neither(self) -> Replacement:

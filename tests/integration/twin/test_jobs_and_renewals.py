@@ -31,6 +31,7 @@ JOBS = {
     "cron.daily/broken": ("failed", "cannot clean up"),
     "cron.daily/cleanup.sh": ("failed", "dot"),
     "failing.timer": ("failed", "/no/such/folder"),
+    "needy.timer": ("failed", "failing.service"),
     "forgotten.timer": ("failed", "not enabled"),
     "once.timer": ("failed", "RemainAfterExit"),
     "logrotate.timer": ("failed", "/etc/logrotate.d/twice"),

@@ -60,11 +60,12 @@ def test_the_corrected_site_passes_unedited_and_with_a_restore_unless_the_backup
         sealed = grid(site, 0, "--only", "replaced")
         with_restore(site, "onehost", kept_folder=None)
         lost = rehearse(site, "onehost", "replacement", 10, nodes=["forum1"])
-    assert {cell.state for cell in (*unedited.grid.possible, *restored.grid.possible)} == {"held"}
+    unpassed = {cell.id.fault: cell.state for cell in unedited.grid.possible if cell.state != "held"}
+    assert unpassed == {"replaced": "not checked"}
+    assert {cell.state for cell in restored.grid.possible} == {"held"}
     assert {"scheduled-jobs", "certificates-renewed", "cold-start"} <= {
         cell.id.fault for cell in unedited.grid.possible
     }
-    assert len(unedited.grid.offers) == 1
     assert [cell.state for cell in sealed.grid.possible] == ["held", "not checked"]
     assert "host not replaced" in kinds(lost)
 

@@ -60,6 +60,7 @@ ETCD = """
     - apt: {name: [etcd-server, etcd-client], install_recommends: false, policy_rc_d: 101}
     - systemd: {name: etcd, state: started, enabled: true}
 """
+ONLY_AT_FIRST = "shell: test -e /etc/default/etcd || ! curl -fsm 2 10.106.0.12:2379/version"
 KEY = """printf '{"key": "%s"}' $(printf $TESTBED_ID | base64 -w0)"""
 PUT = f"{KEY} | curl -fsSm 2 10.106.0.12:2379/v3/kv/put -d @-"
 
@@ -86,9 +87,9 @@ def replace(site, name, status, **how):
 def test_a_galera_node_rejoins_unless_its_playbook_founds_a_cluster_on_the_first_host(tmp_path):
     load = f"mysql://app:secret@{','.join(ADDRESSES[::-1])}/app"
     with twin(tmp_path, "founder", "10.77.244.0/24", GALERA, load=load) as site:
-        undeployed = replace(site, "founder", 0, deploy="false")
+        undeployed = replace(site, "founder", 10, deploy="false")
         call(site, "reset")
-        correct = replace(site, "founder", 0, rejoins=True)
+        correct = replace(site, "founder", 0)
         mistaken = replace(
             site,
             "founder",
@@ -96,18 +97,23 @@ def test_a_galera_node_rejoins_unless_its_playbook_founds_a_cluster_on_the_first
             deploy={"playbook": "site.yml", "arguments": "-e '{\"always_founds\": true}'"},
         )
     assert undeployed.rehearsal.left_out == ["db1"]
+    assert kinds(undeployed) == {"host not replaced"}
     assert [one.verdict for one in undeployed.judgements if one.rule == "lost_writes"] == ["pass"]
     assert [item.status for item in correct.rehearsal.items] == ["passed"]
     assert "second cluster" in kinds(mistaken)
     assert "site.yml:" in mistaken.rehearsal.items[-1].where[0]
 
 
-def test_a_member_of_etcd_that_cannot_rejoin_is_a_finding_only_if_that_is_promised(tmp_path):
+def test_a_member_of_etcd_that_its_peers_refuse_is_not_checked_but_a_broken_playbook_is_a_finding(tmp_path):
     ids = {"shell": "etcdctl get --prefix --keys-only ''", "in": ["db"], "within": "5s"}
     with twin(tmp_path, "member", "10.77.245.0/24", ETCD, load=PUT, acknowledged=ids) as site:
         shown = replace(site, "member", 0)
         call(site, "reset")
-        promised = replace(site, "member", 10, rejoins=True)
+        promised = replace(site, "member", 10, deploy="site.yml")
+        call(site, "reset")
+        (site / "site.yml").write_text(ETCD.replace("  tasks:\n", f"  tasks:\n    - {ONLY_AT_FIRST}\n"))
+        broken = replace(site, "member", 10)
+    assert kinds(broken) == {"host not replaced"}
     assert shown.rehearsal.left_out == ["db1"]
     assert [item.status for item in shown.rehearsal.items] == ["not checked"]
     assert [check.verdict for check in shown.named_checks] == ["pass"]

@@ -42,18 +42,18 @@ def replacing(host, cluster):
     return Plan.model_validate(compile_plan("own", Scenario.model_validate(scenario), cluster))
 
 
-@pytest.mark.slow
-def test_a_file_without_the_key_has_such_a_cell_only_on_request_and_is_told_so():
-    assert rehearsed(space_of()) == []
-    assert rehearsed(space_of(only=["scheduled jobs"])) == ["all hosts scheduled jobs"]
-    assert "rehearse: true" in Simulation(space_of()).summary.grid.offers[0]
+ALL_CELLS = ["all hosts scheduled jobs", "lb replaced", "web replaced", "cache replaced"]
+
+
+def test_a_file_without_the_key_has_these_cells_and_one_that_turns_them_off_has_them_on_request():
+    assert rehearsed(space_of()) == ALL_CELLS
+    assert rehearsed(space_of(site(rehearse=False), only=["scheduled jobs"])) == ["all hosts scheduled jobs"]
 
 
 @pytest.mark.parametrize(
     ("given", "cells"),
     [
-        (True, ["all hosts scheduled jobs", "lb replaced", "web replaced"]),
-        ("yes", ["all hosts scheduled jobs", "lb replaced", "web replaced"]),
+        ("yes", ALL_CELLS),
         ({"replacement": False}, ["all hosts scheduled jobs"]),
         ({"jobs": False, **RESTORING}, ["lb replaced", "web replaced", "cache replaced"]),
         (False, []),
@@ -69,22 +69,44 @@ def test_a_search_rehearses_nothing():
 
 
 @pytest.mark.slow
-def test_hosts_are_replaced_last_and_one_without_a_restore_gets_one_line():
-    grid = Simulation(space_of(site(rehearse=True)), labs=1)
+def test_hosts_are_replaced_last():
+    grid = Simulation(space_of(), labs=1)
     assert grid.jobs[-2:] == grid.runs("replaced")
-    (offer,) = grid.summary.grid.offers
-    assert "cache: {backup" in offer
+
+
+@pytest.mark.parametrize(("keys", "state"), [({}, "not checked"), ({"rehearse": RESTORING}, "held")])
+def test_a_host_without_peers_is_not_checked_unless_it_has_a_restore(keys, state):
+    grid = Simulation(space_of(site(**keys), only=["replaced"]))
+    cell = grid.cell("cache", "replaced")
+    assert (cell.state, grid.summary.verdict) == (state, "pass")
+    assert bool(grid.runs("cache1 replaced")) == (state == "held")
+    assert any("cache1: {backup" in note for note in cell.notes) == (state == "not checked")
 
 
 def test_an_entry_for_a_host_chooses_it_instead_of_the_first():
     cells = cells_of(space_of(site(rehearse={"replacement": {"web2": {"rejoins": True}}})))
     replaced = {cell.row.label: list(cell.hits[0].nodes) for cell in cells if cell.column.title == "replaced"}
-    assert replaced == {"lb": ["lb1"], "web": ["web2"]}
+    assert replaced == {"lb": ["lb1"], "web": ["web2"], "cache": ["cache1"]}
 
 
 def test_a_playbook_that_renews_is_not_dropped_silently_without_the_stand_in():
-    offers = Simulation(space_of(site(rehearse={"renew": "renew.yml"}))).summary.grid.offers
-    assert any("twin.stand_ins.certificates" in offer for offer in offers)
+    space = space_of(site(rehearse={"renew": "renew.yml"}), only=["certificates renewed", "scheduled jobs"])
+    cell = Simulation(space).cell("all hosts", "certificates renewed")
+    assert cell.state == "not checked" and "twin.stand_ins.certificates" in cell.notes[0]
+
+
+def test_a_twin_with_reset_steps_has_cells_that_are_not_checked():
+    grid = Simulation(space_of(site(reset=["true"]), only=["scheduled jobs", "lb", "all hosts"]))
+    assert grid.cell("all hosts", "scheduled jobs").state == "not checked"
+    assert not grid.runs("jobs")
+
+
+def test_a_deploy_step_promises_that_the_peers_accept_the_host_and_a_saved_plan_keeps_its_promise():
+    cluster = site(rehearse={"replacement": {"web": {"deploy": "add.yml"}}})
+    plan = replacing("web1", cluster)
+    assert plan.replacement.rehearsal.is_promised
+    plan.replacement.rehearsal.is_promised = False
+    assert list(undeclared_rehearsals(plan, cluster)) == []
 
 
 @given(st.lists(st.text("ab", min_size=1, max_size=4), min_size=2, max_size=2, unique=True))

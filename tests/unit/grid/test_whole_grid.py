@@ -23,6 +23,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_back import Loss
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.calm_run import CALM_PLAN
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.cells import cells_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.grid_results import CellState
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.resets import (
@@ -31,7 +32,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.r
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.tests.support.applications import application
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import cluster_of
-from ansible_collections.foundation.testbed.tests.support.simulated_grid import Simulation, space_of
+from ansible_collections.foundation.testbed.tests.support.simulated_grid import Simulation, plan_of, space_of
 from ansible_collections.foundation.testbed.tests.support.simulated_site import FLOATING, site
 
 pytestmark = pytest.mark.usefixtures("project")
@@ -44,9 +45,10 @@ def when_paused(value, otherwise=0.0):
 
 
 def test_a_correct_site_gets_each_cell_once_and_passes():
-    grid = Simulation(space_of(site({"allow_outages": True})))
+    grid = Simulation(space_of(site({"allow_outages": True}, rehearse={"replacement": {"cache": {}}})))
     cells = grid.summary.grid.possible
     assert {cell.text for cell in cells} == {"0 s"}
+    assert {"power cut", "replaced"} <= {cell.column for cell in cells}
     assert {"cold start", "disk full", "cut", "after a reboot"} <= {cell.column for cell in cells}
     assert [job.about.trial.purpose for job in grid.jobs] == ["cell", "measure"] + ["cell"] * (len(cells) - 1)
     assert grid.summary.verdict == "pass"
@@ -158,13 +160,38 @@ def test_a_cell_passes_with_changed_answers_that_have_the_demanded_text_and_show
     assert "They changed." in cell.detail
 
 
-def test_a_unit_that_is_slow_to_stop_is_measured_by_holding_the_fault():
-    def slow(said, job):
-        return {"was_still_stopping": "stopped" in said and not job.options.heal_from_s}
+@pytest.mark.parametrize(
+    ("stop_s", "state", "text"),
+    [(30, CellState.PASSED, "2.0 s"), (500, CellState.INCONCLUSIVE, "inconclusive")],
+)
+@pytest.mark.parametrize("keys", [{}, {"outage": {"exempt": ["lb"]}}])
+def test_a_slow_stop_passes_only_under_a_fault_that_outlasts_it(keys, stop_s, state, text):
+    def is_too_short(said, job):
+        return "stopped" in said and plan_of(job).faults[0].for_ms < 1000 * stop_s
 
-    space = space_of(only=["lb/haproxy", "stopped"])
-    grid = Simulation(space, lambda _said, job: 2.0 if job.options.heal_from_s else 0.0, slow)
-    assert grid.cell("lb/haproxy", "stopped").text == "2.0 s"
+    grid = Simulation(
+        space_of(site(**keys), only=["lb/haproxy", "stopped"]),
+        lambda said, job: 0.0 if is_too_short(said, job) else 2.0,
+        lambda said, job: {"slow_stop_s": stop_s} if is_too_short(said, job) else {},
+    )
+    cell = grid.cell("lb/haproxy", "stopped")
+    assert (cell.state, cell.text.partition(",")[0]) == (state, text)
+
+
+@pytest.mark.parametrize("exits_anyway", [False, True])
+def test_an_error_that_a_fault_may_explain_is_looked_for_in_a_long_run_without_any(exits_anyway):
+    def exits(said, job):
+        if plan_of(job) == CALM_PLAN and exits_anyway:
+            return {"failures": {"crashed": "It exited with status 1."}}
+        return {"has_tolerated_errors": "paused" in said}
+
+    grid = Simulation(space_of(only=PAUSED), changed=exits)
+    assert [plan_of(job) for job in grid.jobs].count(CALM_PLAN) == 1 + exits_anyway
+    assert grid.cell("all hosts", "no fault").state == (
+        CellState.FAILED if exits_anyway else CellState.PASSED
+    )
+    assert grid.cell(*PAUSED).state == CellState.PASSED
+    assert CALM_PLAN not in map(plan_of, Simulation(space_of(only=PAUSED), number=2).jobs)
 
 
 @pytest.mark.parametrize("keys", [{}, {"single_points": {"cache": "60s"}}])

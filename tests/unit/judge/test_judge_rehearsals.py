@@ -40,9 +40,10 @@ def test_a_failed_item_fails_the_run_and_all_others_are_shown():
         Item(name=status, status=status, sentence=status, hosts=["n1"], kind="job", periods_s=[(16, 17)])
         for status in Status
     ]
-    failure, *notes = judged(Rehearsal(fault="f", from_s=15, to_s=20, items=items)).judged
+    failure, undecided, *notes = judged(Rehearsal(fault="f", from_s=15, to_s=20, items=items)).judged
     assert (failure.verdict, failure.summary, failure.at_s) == ("fail", "failed", 16)
     assert (list(failure.nodes), list(failure.kinds)) == (["n1"], ["job"])
+    assert (undecided.verdict, undecided.summary) == ("unknown", "undecided")
     assert {note.summary: note.verdict for note in notes} == dict.fromkeys(
         ["passed", "not checked", "listed"], "pass"
     )

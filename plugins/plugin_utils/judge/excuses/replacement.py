@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A host that is replaced loses its servers. Unless the user promises it, they need not come back."""
+"""A host that is replaced loses its servers. If they do not come back, the rehearsal itself reports that."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def excuses(evidence: RunEvidence) -> Iterator[Excuse]:
     """Yield what the loss of a disk explains on its host.
 
     Excuses: **A [replaced host](rehearsals.md#a-host-is-replaced)** explains the exits on that host until it
-    is set up. If it has peers, and `rejoins` is not promised, it also explains that it stays down.
+    is set up. If it does not rejoin its peers, only the rule `rehearsals` judges that.
     """
     fault = evidence.plan.replacement
     rehearsal = evidence.records.rehearsal

@@ -6,13 +6,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...records.judgement import Judgement, note
+from ...records.judgement import Judgement, note, undecided
 from ...records.rehearsal import Status
 from ..evidence import RunEvidence
 
 
 def judge(evidence: RunEvidence) -> Iterator[Judgement]:
-    """Yield each item of a rehearsal that has failed, and the others as notes."""
+    """Yield each item of a rehearsal that has failed or is undecided, and the others as notes."""
     rehearsal = evidence.records.rehearsal
     if rehearsal is None:
         return
@@ -27,5 +27,7 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
             at_s=item.periods_s[0][0] if item.periods_s else None,
             kinds=[item.kind],
         )
+    for item in rehearsal.having(Status.UNDECIDED):
+        yield undecided(item.sentence)
     for item in rehearsal.having(Status.NOT_CHECKED, Status.PASSED, Status.LISTED):
         yield note(item.sentence)

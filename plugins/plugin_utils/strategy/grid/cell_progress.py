@@ -35,11 +35,14 @@ class CellProgress:
     """A void episode that would have failed, unless one was judged after it."""
 
     def record(self, episode: Episode) -> None:
-        """Take one of the cell's episodes. An outage that began before its fault says nothing about it."""
+        """Take one of the cell's episodes. An outage that began before its fault says nothing about it.
+
+        Nor has a run passed whose unit was still stopping at the heal, as it was never really down.
+        """
         outcome = episode.outcome
         was_down = outcome.site.began_in_outage
         own_failures = [kind for kind in outcome.failures if kind != OUTAGE or not was_down]
-        if own_failures or not (outcome.void or was_down):
+        if own_failures or not (outcome.void or was_down or outcome.site.slow_stop_s):
             self.judged.append(episode)
             self.suspect = None
             return
@@ -53,6 +56,12 @@ class CellProgress:
     def failed(self) -> list[Episode]:
         """The episodes that broke a promise."""
         return [episode for episode in self.judged if episode.outcome.failures]
+
+    @property
+    def slow_stop_ms(self) -> int:
+        """The longest stop that has outlasted its fault in any run; 0 if none has."""
+        runs = (*self.judged, *self.void)
+        return round(1000 * max((run.outcome.site.slow_stop_s for run in runs), default=0.0))
 
     @property
     def _unclear(self) -> Episode | None:

@@ -123,8 +123,6 @@ def _tolerated(episode: Episode) -> list[str]:
         notes.append(f"{Kind(TWO_HOLDERS).short_words} for {site.two_holders_s:.0f} s")
     if site.changed_answers:
         notes.append(Doubt.CHANGED_ANSWERS.value)
-    if site.was_still_stopping:
-        notes.append("still stopping")
     # Playbooks may stop a unit on purpose, and the words for a single point of failure have this already.
     if site.stayed_down and not (site.redeployed or site.serving_again):
         notes.append(Kind(NOT_RESTARTED).short_words)
@@ -186,6 +184,8 @@ def cell_detail(episode: Episode, space: Space, repeat_words: str) -> str:
         sentences.append(outcome.site.changed_answers)
     if outcome.site.lost and all(loss.is_allowed for loss in outcome.site.losses):
         sentences.append(f"{_loss_words([episode])[0]}, which longest_loss allows.")
+    if outcome.site.slow_stop_s and not outcome.failures:
+        sentences.append(f"A unit was still stopping at its end, and took {outcome.site.slow_stop_s:.0f} s.")
     if outcome.site.began_in_outage:
         sentences.append("The site was already down when the fault came.")
     return " ".join(filter(None, [*sentences, repeat_words]))

@@ -47,7 +47,7 @@ def next_measuring_run(cell: GridCell, progress: CellProgress, space: Space) -> 
         run.options.watches = "takeover"
     else:
         run = run_of(plan, progress, is_repeat=True)
-        run.options.heal_from_s = (usual.end_ms + LEAST_EXTENSION_MS) / 1000
+        run.options.heal_from_s = (usual.end_ms + max(LEAST_EXTENSION_MS, progress.slow_stop_ms)) / 1000
     return run
 
 
@@ -91,7 +91,7 @@ def _was_brief(episode: Episode) -> bool:
     """Return whether the outage that has reached the heal had only just begun."""
     site = episode.outcome.site
     outage = site.cost.during if site.cost else None
-    return bool(outage and outage.length_s < BRIEF_S and not site.was_still_stopping)
+    return bool(outage and outage.length_s < BRIEF_S)
 
 
 def _may_extend(cell: GridCell, usual: FaultPlan, space: Space) -> bool:
@@ -136,10 +136,8 @@ def _plan_at_other_moment(
 
 
 def _has_reached_heal(episode: Episode) -> bool:
-    """Return whether the outage of an episode's last fault was cut short, or may only have come later."""
+    """Return whether the outage of an episode's last fault was cut short."""
     site = episode.outcome.site
-    if site.was_still_stopping:
-        return True
     outage = site.cost.during if site.cost else None
     return bool(outage and outage.is_cut_short and episode.plan.faults[-1].id in outage.during)
 

@@ -151,7 +151,7 @@ class GridResults(BaseModel):
     reach: Annotated[list[str], Field(max_length=MAX_CELLS)] = []
     """Sentences on what the load does not reach, and on what the map cannot tell."""
     offers: Annotated[list[str], Field(max_length=MAX_CELLS)] = []
-    """Sentences on the cells that it would have on request."""
+    """Only in grids of 0.32.0 and 0.33.0: the rehearsals that they have left out."""
     is_shallow: bool = False
     """Whether the load reaches no tier behind the first, and the user has not accepted that."""
 

@@ -70,7 +70,10 @@ def needed_stretch(cell: GridCell, progress: CellProgress) -> int:
     usual = plan_of(cell, progress.space)
     undecided = [episode for episode in progress.void if episode.outcome.void == Doubt.UNDECIDED]
     late_s = max([0.0, *(episode.outcome.site.late_s for episode in progress.void)])
-    needed_ms = min(1000 * LATE_MARGIN * late_s, LONGEST_FAULT_MS)  # a node's records may claim any delay
+    needed_ms = 1000 * LATE_MARGIN * late_s
+    if progress.slow_stop_ms:  # after its stop, the unit must be down for as long as any other
+        needed_ms = max(needed_ms, progress.slow_stop_ms + usual.faults[-1].for_ms)
+    needed_ms = min(needed_ms, LONGEST_FAULT_MS)  # a node's records may claim any delay
     missed_lengths = _stretch_to_outlast(needed_ms, cell, progress.space) - 1
     if undecided and is_one_crash(usual, progress.space):
         longest = max(LONGEST_FAULT_MS // usual.faults[0].for_ms, 1)

@@ -122,7 +122,9 @@ class Cells(ABC):
 
     def _next_run(self, cell: GridCell) -> CellRun | None:
         has_run = self._progress_of(cell).state != CellState.NOT_TRIED
-        if not self._is_own(cell) or (not has_run and self._obstacle(cell)):
+        if not self._is_own(cell) or cell.column.why_not_checked(cell, self._space):
+            return None
+        if not has_run and self._obstacle(cell):
             return None
         return self._wanted_run(cell)
 
@@ -145,6 +147,10 @@ class Cells(ABC):
 
     def _result(self, cell: GridCell) -> CellResult:
         result = cell.new_result()
+        if reason := cell.column.why_not_checked(cell, self._space):
+            result.leave_unchecked([reason], is_partly_judged=False)
+            result.text = result.state.words
+            return result
         if obstacle := self._obstacle(cell):
             result.state = CellState.NOT_POSSIBLE
             result.detail = obstacle

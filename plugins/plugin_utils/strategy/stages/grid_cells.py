@@ -12,6 +12,7 @@ from ...records.judgement import Doubt
 from ...records.run_options import RunOptions
 from ..budget import INITIAL_RESET_S, Budget
 from ..fault_plan import FaultPlan
+from ..grid.calm_run import calm_run
 from ..grid.cell_id import CellId
 from ..grid.cell_progress import MAX_VOID_RUNS
 from ..grid.cells import cells_of, key_of, plan_of
@@ -134,6 +135,8 @@ class GridCells(Cells):
         run = next_measuring_run(cell, progress, self._space)
         if run is None and not cell.hits and self._wants_a_reset():  # the cheapest cell brings that reset
             return CellRun(Trial("recheck", plan_of(cell, self._space)), RunOptions(needs_reset=True))
+        if run is None and not cell.hits:
+            return calm_run(progress, self._progress.values())
         return run
 
     def _is_open(self, plan: FaultPlan) -> bool:

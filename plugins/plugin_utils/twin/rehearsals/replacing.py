@@ -10,19 +10,22 @@ from collections.abc import Iterator
 
 from ....module_utils.paths import STATE
 from ....module_utils.power.new_disk import can_replace, replace_host
+from ....module_utils.services import short_name
 from ....module_utils.words import listed
 from ...engine.looking import WINDOW_S, Cartographer
 from ...engine.returning import Serving, missing_parts
 from ...plan.programs import store_of
+from ...records.host_facts import BootFacts
 from ...records.judgement import BACKUP_FAILED, NOT_REPLACED, SECOND_CLUSTER
 from ...records.plan_faults import PlannedRehearsal, PlannedStep
 from ...records.plan_site import CALM_S
 from ...records.playbook_runs import read_playbook_runs
 from ...records.rehearsal import Item, Rehearsal, Status
-from ...records.site_map import RunMaps
+from ...records.site_map import Flow, Return, RunMaps
 from ...report.words import took
 from ..standing_in import StandingIn
 from .job_runner import JobRunner, Stopped
+from .refusal import refused_units, unexplained
 from .steps import StepResult, run_step
 
 KEPT = STATE / "kept-folder.tar"
@@ -30,7 +33,7 @@ KEPT = STATE / "kept-folder.tar"
 TAR = 'tar "$@" || [ $? = 1 ]'
 """Its status 1 only says that a file has changed meanwhile, as a log that is being archived does."""
 COPY_S = 600.0
-NOT_SERVING = "the requests fail"
+NOT_SERVING = Return(missing="the requests fail")
 RETURN_S = 120.0
 """A host that has been set up gets this long to rejoin its peers and to serve."""
 HOPELESS_S = 15.0
@@ -40,7 +43,8 @@ HOPELESS_S = 15.0
 class Replacing:
     """The replacement of one host. Any method raises Stopped, LabError or OSError.
 
-    A failed step is a finding only if the plan promises the host's return. Lost writes are left to the judge.
+    A step that fails and a host that does not return are findings, unless the twin or the host's peers are
+    the cause. Lost writes are left to the judge.
     """
 
     def __init__(
@@ -80,20 +84,25 @@ class Replacing:
             self._record.lacks_host = True
             yield self._of_step(name, result, NOT_REPLACED)
             return
-        lack = self._await_return(RETURN_S if result.has_succeeded else HOPELESS_S)
+        missing = self._await_return(RETURN_S if result.has_succeeded else HOPELESS_S)
         back_s = self._runner.now_s() - replaced_s
-        if result.obstacle or not (
-            planned.is_promised or (result.has_succeeded and lack in ("", NOT_SERVING))
-        ):
+        has_rejoined = result.has_succeeded and missing in ([], [NOT_SERVING])
+        if self._peers and not planned.backup and not has_rejoined:
             self._record.left_out = [self._host]
-        if not result.has_succeeded:
+        refused = {} if has_rejoined or planned.is_promised else self._refused_units(missing)
+        if refused and result.has_succeeded:
+            missing = unexplained(missing, refused, self._known_flows())
+        # A playbook stops at the refused unit, so nothing else on that host can be judged.
+        if refused and not (result.has_succeeded and missing):
+            yield self._of_refusal(refused)
+        elif not result.has_succeeded:
             yield self._of_step(name, result, NOT_REPLACED)
         else:
-            yield self._of_return(lack, back_s)
+            yield self._of_return(missing, back_s)
         if second := self._second_cluster():
             self._record.words = "second cluster"
             yield second
-        if not self._run.plan.checks_data:
+        if planned.backup and not self._run.plan.checks_data:
             self._record.words += ", no data checked"
             yield self._unchecked(
                 f"No data of {self._host} was checked. For that, add a store as a load, or a check."
@@ -125,40 +134,65 @@ class Replacing:
         step = PlannedStep(limit_s=COPY_S, command=command, nodes=[self._host])
         return run_step("kept_folder", step, self._runner)
 
-    def _await_return(self, limit_s: float) -> str:
-        """Wait until the site has all that it had, and serves; returns what it still lacks."""
-        plan = self._run.plan
+    def _maps(self) -> RunMaps:
         maps = RunMaps.read(self._run.folder)
         if maps is None:
             raise Stopped("the site has no map")
+        return maps
+
+    def _known_flows(self) -> list[Flow]:
+        maps = self._maps()
+        return [*maps.baseline.flows, *maps.before.flows]
+
+    def _await_return(self, limit_s: float) -> list[Return]:
+        """Wait until the site has all that it had, and serves; returns what it still lacks."""
+        plan = self._run.plan
+        before = self._maps().before
         cartographer = Cartographer.of_plan(plan, self._runner.rehearsing.hosts)
         serving = Serving(self._run)
         began_s = time.monotonic()
         while True:
             now = cartographer.sockets(WINDOW_S if plan.site.has_peers else 0.0)
-            missing = next(missing_parts(maps.before, now, plan.site.peer_groups, plan.site.accepted), None)
-            lack = next(iter(now.problems.values()), missing.missing if missing else "")
+            missing = [Return(missing=problem) for problem in now.problems.values()]
+            missing += missing_parts(before, now, plan.site.peer_groups, plan.site.accepted)
             if self._sees_requests and not serving.has_served_since(self._record.replaced_s or 0.0):
-                lack = lack or NOT_SERVING
+                missing = missing or [NOT_SERVING]
             is_abandoned = any(now.abandoned.values())
-            if not lack or time.monotonic() - began_s >= (
-                min(HOPELESS_S, limit_s) if is_abandoned else limit_s
-            ):
-                return lack
+            patience_s = min(HOPELESS_S, limit_s) if is_abandoned else limit_s
+            if not missing or time.monotonic() - began_s >= patience_s:
+                return missing
             self._runner.pause(0.5)
 
-    def _of_return(self, lack: str, back_s: float) -> Item:
-        if not lack:
+    def _refused_units(self, missing: list[Return]) -> dict[str, str]:
+        """Return the units of the new host that their peers have refused, with the words that show it."""
+        own = [group for group in self._run.plan.site.groups if self._host in group.nodes]
+        with_peers = {group.unit for group in own if len(group.nodes) > 1}
+        units = sorted(with_peers & {part.unit for part in missing})
+        answer = self._runner.ask(self._host, "after_boot", {"units": units}, BootFacts)
+        return refused_units({unit: answer.journals.get(unit, []) for unit in units})
+
+    def _of_refusal(self, refused: dict[str, str]) -> Item:
+        unit, words = next(iter(refused.items()))
+        self._record.words = "refused by its peers"
+        return self._unchecked(
+            f'The peers of the new {self._host} refuse its {short_name(unit)} ("{words}"). Name the playbook '
+            "that makes them accept it, and sets it up, in system.yml: "
+            f"`rehearse: {{replacement: {{{self._host}: {{deploy: add-member.yml}}}}}}`."
+        )
+
+    def _of_return(self, missing: list[Return], back_s: float) -> Item:
+        if not missing:
             duration = took(back_s - CALM_S if self._sees_requests else back_s)
             verb = "serves" if self._sees_requests else "runs"
             self._record.words = f"{verb if self._planned.backup else 'back'} after {duration}"
             sentence = f"The new {self._host} {verb} after {duration}."
             return Item(name=self._host, status=Status.PASSED, sentence=sentence)
-        if lack == NOT_SERVING:  # the judge decides that, from the history
+        if missing == [NOT_SERVING]:  # the judge fails that from the history, and knows a starved machine
             self._record.words = "does not serve"
-            return self._unchecked(f"The new {self._host} runs, but was not seen to serve.")
+            sentence = f"The new {self._host} runs, but was not seen to serve."
+            return Item(name=self._host, status=Status.UNDECIDED, sentence=sentence, hosts=[self._host])
         self._record.words = "does not serve" if self._planned.backup else "does not rejoin"
-        sentence = f"The new {self._host} {self._record.words}: {lack.removesuffix('.')}."
+        sentence = f"The new {self._host} {self._record.words}: {missing[0].missing.removesuffix('.')}."
         deploy = self._planned.deploy
         where = deploy.playbook.files[:1] if deploy and deploy.playbook else []
         return self._failure(sentence, NOT_REPLACED, StepResult(where=where))
@@ -177,8 +211,6 @@ class Replacing:
         return item
 
     def _failure(self, sentence: str, kind: str, result: StepResult) -> Item:
-        if not self._planned.is_promised:
-            return self._unchecked(f"{sentence} That is judged only under `rejoins`.")
         title = (
             f"The backup of {self._host} fails"
             if kind == BACKUP_FAILED

@@ -37,7 +37,9 @@ def run_step(name: str, step: PlannedStep, runner: JobRunner, arguments: Sequenc
         return _play(name, playbook, step.limit_s, runner)
     where = [f"`{name}` under rehearse in system.yml"]
     for run in runner.run_command(step.command, step.nodes, step.limit_s):
-        if run.obstacle or (run.has_failed and why_not_checked([run])):
+        if run.obstacle:  # like a playbook that has not ended, it prevents a pass
+            raise Stopped(f"the command of `{name}` has no result on {run.job.host}: {run.obstacle}")
+        if run.has_failed and why_not_checked([run]):
             return StepResult(obstacle=why_not_checked([run]))
         if run.has_failed:
             return StepResult(

@@ -50,7 +50,6 @@ title: {name}
 {units}
 {load}
 longest_outage: 5s # FILL IN: what one crash, cut or reboot may cost
-rehearse: true # the grid also runs your jobs, renews your certificates, and replaces hosts
 # FILL IN: each check lists what it finds
 # eventually:
 #   no job is left over: {{http: "http://ADDRESS/jobs/open"}}

@@ -155,9 +155,9 @@ class Column(ABC):
         """Return whether a grid should extend the cell's fault until another host has taken over."""
         return False
 
-    def offers(self, space: Space) -> Iterator[str]:
-        """Yield a sentence on each cell that it would have if the user asked for it."""
-        yield from ()
+    def why_not_checked(self, cell: GridCell, space: Space) -> str:
+        """Return a sentence on what a cell needs before it can run; empty if it lacks nothing."""
+        return ""
 
     def wants_a_reset(self, space: Space) -> bool:
         """Return whether its verdict waits for one more reset of the site, in any cell."""

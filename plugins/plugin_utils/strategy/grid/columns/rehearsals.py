@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from .....module_utils.fault_variant import CERTIFICATES, JOBS
-from .....module_utils.words import listed
+from .....module_utils.faults.action import REHEARSING
 from ....plan.promises import promises_of, replacements
 from ....plan.rehearsals import has_peers
 from ....system.rehearse import Rehearse
@@ -23,46 +23,42 @@ BEFORE_BACKUP_MS = 5000
 
 
 class _Rehearsal(SingleFault):
-    """Has cells only in the grid of a twin that can restore its disks, and only on request."""
+    """Has cells only in the grid of a twin. They are not checked unless that can restore its disks."""
 
     is_long = True
     runs_playbooks = True
 
     def cells(self, space: Space) -> Iterator[GridCell]:
-        """Yield its cells if `system.yml` or `--only` asks for them."""
-        if self._is_possible(space) and self._is_requested(space):
+        """Yield its cells, unless `system.yml` turns them off and `--only` does not name them."""
+        is_twin = any(space.cluster.site_interfaces.values())
+        if space.profile.rehearses and is_twin and self._is_requested(space):
             yield from super().cells(space)
 
-    def offers(self, space: Space) -> Iterator[str]:
-        """Yield how to ask for it, or why `rehearse` has no effect."""
-        rehearse = promises_of(space.system, space.cluster).rehearse
-        if not (space.profile.rehearses and space.selection.is_whole):
-            return
-        if rehearse is None and self._is_possible(space):
-            yield f"Add `rehearse: true` to system.yml for the cells: {self.title}."
-        elif rehearse and JOBS in self.variant.part and not self._is_possible(space):
-            yield "Nothing is rehearsed: that needs a twin in containers, without reset steps."
-        elif (
-            rehearse and rehearse.renew and CERTIFICATES in self.variant.part and not self._is_possible(space)
-        ):
-            yield "`rehearse.renew` is not run: that needs twin.stand_ins.certificates in cluster.yml."
+    def why_not_checked(self, cell: GridCell, space: Space) -> str:
+        """Return what the twin lacks for it."""
+        actions = space.cluster.actions[space.system]
+        if REHEARSING[JOBS] not in actions:
+            return "Nothing is rehearsed: that needs a twin in containers, without reset steps."
+        if CERTIFICATES in self.variant.part and REHEARSING[CERTIFICATES] not in actions:
+            return "No certificate is renewed: that needs twin.stand_ins.certificates in cluster.yml."
+        return ""
 
     def time_to_serve_ms(self, cell: GridCell, space: Space) -> int:
         """Return 0: a rehearsal has promises of its own."""
         return 0
-
-    def _is_possible(self, space: Space) -> bool:
-        return space.profile.rehearses and self.name in space.choices
 
     def _is_requested(self, space: Space) -> bool:
         selection = space.selection
         if self.stored_title in (*selection.columns, *(column for _row, column in selection.cells)):
             return True
         rehearse = promises_of(space.system, space.cluster).rehearse
-        return rehearse is not None and self._is_on(rehearse)
+        return rehearse is not None and self._is_on(rehearse, space)
 
-    def _is_on(self, rehearse: Rehearse) -> bool:
-        return rehearse.certificates if CERTIFICATES in self.variant.part else rehearse.jobs
+    def _is_on(self, rehearse: Rehearse, space: Space) -> bool:
+        if JOBS in self.variant.part:
+            return rehearse.jobs
+        # A site that has neither the stand-in nor a playbook for them orders no certificates.
+        return rehearse.certificates and (self.name in space.choices or rehearse.renew is not None)
 
 
 class OfAllHosts(_Rehearsal):
@@ -79,25 +75,27 @@ class Replaced(_Rehearsal):
     comes_last = True
 
     def targets(self, space: Space) -> tuple[Table, Iterable[Target]]:
-        """Return each host whose data should survive, with its peers or in a backup."""
-        hosts = _first_hosts(space).items()
-        return "hosts", [Target(Row(service), (host,)) for service, host in hosts if _can_return(host, space)]
+        """Return one host of each kind."""
+        return "hosts", [Target(Row(service), (host,)) for service, host in _first_hosts(space).items()]
 
     def timetable(self, space: Space) -> Timetable:
         """Return the usual times, with enough writes before the backup."""
         return super().timetable(space)._replace(before_ms=BEFORE_BACKUP_MS)
 
-    def offers(self, space: Space) -> Iterator[str]:
-        """Yield also what to add for the hosts that have no peers."""
-        yield from super().offers(space)
-        alone = [service for service, host in _first_hosts(space).items() if not _can_return(host, space)]
-        is_selected = not space.selection.columns or self.stored_title in space.selection.columns
-        if alone and is_selected and self._is_possible(space) and self._is_requested(space):
-            tier = alone[0].rpartition("+")[2]
-            example = f"rehearse: {{replacement: {{{tier}: {{backup: backup.yml, restore: restore.yml}}}}}}"
-            yield f"Not replaced, for lack of a restore: {listed(alone)}. Add to system.yml: `{example}`."
+    def why_not_checked(self, cell: GridCell, space: Space) -> str:
+        """Return also what to add for a host whose data is neither with its peers nor in a backup."""
+        (host,) = cell.hits[0].nodes
+        if reason := super().why_not_checked(cell, space):
+            return reason
+        if _can_return(host, space):
+            return ""
+        steps = "{backup: backup.yml, restore: restore.yml}"
+        return (
+            f"{host} has no peers, and no restore is given. Add to system.yml: "
+            f"`rehearse: {{replacement: {{{host}: {steps}}}}}`. Without data, `{host}: {{}}` is enough."
+        )
 
-    def _is_on(self, rehearse: Rehearse) -> bool:
+    def _is_on(self, rehearse: Rehearse, space: Space) -> bool:
         return rehearse.replacement is not None
 
 
