@@ -22,12 +22,12 @@
       timeout: 60
       failed_when: false
 
-    - name: Ask whether a reset is due
+    - name: Ask whether a twin needs a reset, or is not well deployed
       foundation.testbed.twin_state:
         state: due
       run_once: true # noqa: run-once[task]
       register: status_reset
-      when: testbed_restores | default(false)
+      when: testbed_is_twin | default(false)
 
     - name: Keep the answers
       ansible.builtin.set_fact:
@@ -39,6 +39,7 @@
           is_observer: "{{ inventory_hostname not in groups.nodes }}"
           is_job: "{{ testbed_is_job | default(false) }}"
           reset_is_due: "{{ status_reset.is_due | default(false) }}"
+          problems: "{{ status_reset.problems | default([]) }}"
           fault_info: "{{ status_faults }}"
           healthy: "{{ status_health.results | default([]) }}"
 

@@ -25,5 +25,11 @@
         name: "foundation.testbed.lab_{{ testbed_provider }}"
       when: not testbed_attached | default(false)
 
+    # Later, this would also undo the preparation of the nodes.
+    - name: Take from a twin what a run or an unfinished deployment has left
+      foundation.testbed.twin_state:
+        state: clean
+      when: testbed_is_twin | default(false)
+
 - name: Enrol the bare-metal hosts
   ansible.builtin.import_playbook: enrol.yml

@@ -9,3 +9,7 @@
       vars:
         testbed_deploying: "{{ testbed_applications }}"
         testbed_options: "{{ testbed_campaign_options[inventory_hostname] | default({}) }}"
+
+    - name: Read the units of a twin again
+      ansible.builtin.include_tasks: tasks/read_deployed_units.yml
+      when: testbed_is_twin | default(false)

@@ -3,6 +3,9 @@
   ansible.builtin.import_playbook: refuse_limit.yml
   when: ansible_limit is defined
 
+- name: Deploy a twin that is out of date
+  ansible.builtin.import_playbook: deploy_if_outdated.yml
+
 - name: Fill in the grid
   hosts: localhost
   gather_facts: false

@@ -1,5 +1,8 @@
 ---
 # Run one scenario. With --check, only compile the plan and show it.
+- name: Deploy a twin that is out of date
+  ansible.builtin.import_playbook: deploy_if_outdated.yml
+
 - name: Finish what a stopped campaign has left
   ansible.builtin.import_playbook: reset_if_due.yml
 

@@ -18,9 +18,6 @@
   vars:
     testbed_prepared: "{{ (groups.nodes + groups.observers) | map('extract', hostvars, ['testbed_last_up', 'prepared']) is all }}"
 
-- name: Finish what a stopped campaign has left
-  ansible.builtin.import_playbook: reset_if_due.yml
-
 - name: Deploy the systems
   ansible.builtin.import_playbook: deploy.yml
   vars:

@@ -1,27 +1,16 @@
 ---
 # Deploy `testbed_deploying` with `testbed_options`. A run deploys again what is not recorded as finished.
 # With `testbed_for_a_run`, a role that has not changed is told that only its options need applying.
-- name: Check that the host is enrolled, and record the start
-  foundation.testbed.deployment:
-    testbed_id: "{{ testbed_id }}"
-    state: started
-    systems: "{{ testbed_deploying }}"
-  register: testbed_deployment
+- name: Start the deployment
+  ansible.builtin.import_tasks: start_deployment.yml
 
-- name: Finish a restore that was cut short
+- name: Start again, as the playbooks could not make up for a failed try
+  ansible.builtin.include_tasks: start_deployment.yml
+  when: testbed_played.must_start_over | default(false)
+
+- name: Check that the site serves
   foundation.testbed.twin_state:
-    state: started
-  run_once: true # noqa: run-once[task]
-  when: testbed_is_twin | default(false)
-
-# A reset has tried again and again to start what fails, so systemd would refuse the playbooks' start.
-- name: Clear the start limits of all units # noqa: command-instead-of-module
-  ansible.builtin.command: systemctl reset-failed
-  changed_when: true
-  when: testbed_is_twin | default(false) and testbed_is_repair | default(false)
-
-- name: Run the site's own playbooks
-  foundation.testbed.twin_playbooks:
+    state: checked
   run_once: true # noqa: run-once[task]
   when: testbed_is_twin | default(false)
 

@@ -56,7 +56,9 @@ class ActionModule(SearchingAction):
             space,
             summary,
             folder,
-            lambda own: GridRun(space, summary, own, self.live, most_labs, tries_fixes, twin),
+            lambda own: GridRun(
+                space, summary, own, self.live, most_labs, tries_fixes, twin, self.failed_rows(space)
+            ),
         )
 
     def _twin_facts(self) -> TwinFacts | None:

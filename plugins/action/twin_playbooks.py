@@ -22,13 +22,14 @@ from ..plugin_utils.ansible_adapter.twin_action import TwinAction
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.records.origins import write_origins
 from ..plugin_utils.records.stood_in import read_stood_in, stood_in_lines
-from ..plugin_utils.twin import unfinished
+from ..plugin_utils.twin import unfinished, wear
 from ..plugin_utils.twin.call_watch import store_calls, watching_calls
 from ..plugin_utils.twin.deployed_state import PLAYBOOK_TIME
 from ..plugin_utils.twin.failure import FAILURE_FILE, explain_absent_hosts, explain_failure, with_reason
 from ..plugin_utils.twin.inputs import stored
 from ..plugin_utils.twin.kernel_limits import settings_without_effect
 from ..plugin_utils.twin.playbooks import Deployment, PlaybookResult
+from ..plugin_utils.twin.refused_calls import recording_refusals
 from ..plugin_utils.twin.secret_stand_in import unused_values_warning
 from ..plugin_utils.twin.standing_in import standing_in_of
 from ..plugin_utils.twin.unit_logs import HostReport, ask_hosts, describe_logs
@@ -45,19 +46,25 @@ class ActionModule(TwinAction):
         if self._task.check_mode:
             return {"changed": True}
         deployment = self._deployment()
-        earlier = unfinished.Unfinished.read(self.paths.home)
+        earlier = unfinished.Unfinished.read(self.paths.home) or unfinished.Unfinished()
         standing_in = standing_in_of(self.lab, self.paths, self.variables)
         standing_in.set_up(deployment.inputs.inventory)
         DeployedDisks(self.paths, deployment.lab_addresses).keep_blank()
         with self._output() as show:
-            if earlier:  # Ansible would hold back a warning of its own until this task has ended
-                show(f"warning   {unfinished.warning_before(earlier)}")
+            if earlier.handlers:
+                show(f"handlers  Left by a failed try: {unfinished.name_handlers(earlier.handlers)}")
             began_s = time.monotonic()
-            unfinished.remember(self.paths.home, unfinished.if_interrupted(earlier))
-            with watching_calls(self.paths, deployment.absent) as calls:
-                result = self._deploy(deployment, show)
-            undone = unfinished.left_undone(earlier, result)
-            unfinished.remember(self.paths.home, undone if result.status else None)
+            wear.note_use(self.paths)
+            # A kill leaves no time to note anything.
+            interrupted = {"was_interrupted": True, "checksum": self.lab.checksum}
+            unfinished.remember(self.paths.home, earlier.model_copy(update=interrupted))
+            with (
+                watching_calls(self.paths, deployment.absent) as calls,
+                recording_refusals(self.paths, self.lab.site),
+            ):
+                result = self._deploy(deployment, show, earlier)
+            undone = unfinished.after_try(earlier, result, self.lab.checksum)
+            unfinished.remember(self.paths.home, undone)
             for line in settings_without_effect(self.paths, deployment.lab_addresses):
                 show(line)
             standing_in.finish_deployment(result.tasks)
@@ -66,22 +73,20 @@ class ActionModule(TwinAction):
             if result.status:
                 reports = self._show_failed_units(deployment, result, began_s, show)
                 on_absent_hosts = explain_absent_hosts(result, deployment.absent, calls)
-                return self._failure(result, reports, undone, on_absent_hosts)
+                return self._failure(result, reports, on_absent_hosts)
             given = self.lab.site.twin.stand_ins.given_secrets
             if unused := unused_values_warning(given, read_stood_in(self.paths.home)):
                 show(f"warning   {unused}")
         store_calls(self.paths, calls)
         write_origins(self.paths.home, result.origins)
         write_json(self.paths.home / PLAYBOOK_TIME, round(time.monotonic() - began_s, 1))
-        if undone and (warning := unfinished.warning_after_success(undone)):
-            Display().warning(warning)
-        return {"changed": True, "blocked": [refusal.host for refusal in result.blocked]}
+        blocked = [refusal.host for refusal in result.blocked]
+        return {"changed": True, "blocked": blocked, "must_start_over": bool(undone.lost)}
 
     def _failure(
         self,
         result: PlaybookResult,
         reports: dict[str, HostReport],
-        undone: unfinished.Unfinished | None,
         on_absent_hosts: list[str],
     ) -> dict[str, Any]:
         if FAILURE_FILE in self.variables:
@@ -92,9 +97,8 @@ class ActionModule(TwinAction):
             kept.touch(0o600)
             shutil.copyfile(log, kept)
             log = kept
-            undone = None
         untrusted = [] if self.lab.site.twin.trusted_authorities else sorted(LOCAL_AUTHORITIES.rglob("*.crt"))
-        lines = explain_failure(result, reports, undone, self.lab, log, on_absent_hosts, untrusted)
+        lines = explain_failure(result, reports, self.lab, log, on_absent_hosts, untrusted)
         return {"failed": True, "msg": "\n".join(lines), "testbed_exit": int(ExitStatus.TESTBED_FAILED)}
 
     def _deployment(self) -> Deployment:
@@ -125,11 +129,14 @@ class ActionModule(TwinAction):
 
             yield show
 
-    def _deploy(self, deployment: Deployment, show: Callable[[str], None]) -> PlaybookResult:
+    def _deploy(
+        self, deployment: Deployment, show: Callable[[str], None], earlier: unfinished.Unfinished
+    ) -> PlaybookResult:
         ansible = deployment.ansible
         show(f"playbooks {' '.join(self.lab.site.twin.playbooks)}, by {ansible.program} {ansible.version}")
         ask = ask_yes_or_no if self._is_shown and is_attended() else None
-        return deployment.run_playbooks(show, in_colour=self._is_shown and bool(ANSIBLE_COLOR), ask=ask)
+        in_colour = self._is_shown and bool(ANSIBLE_COLOR)
+        return deployment.run_playbooks(show, in_colour, ask, earlier.handlers)
 
     def _show_failed_units(
         self, deployment: Deployment, result: PlaybookResult, began_s: float, show: Callable[[str], None]

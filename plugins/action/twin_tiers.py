@@ -20,12 +20,11 @@ from ..plugin_utils.system.tiers import tier_places
 from ..plugin_utils.twin import units_key
 from ..plugin_utils.twin.absent_hosts import AbsentHosts
 from ..plugin_utils.twin.call_watch import watching_calls, with_stored_calls
-from ..plugin_utils.twin.failed_units import failed_units, memory_advice, sentences_on
 from ..plugin_utils.twin.inputs import stored
 from ..plugin_utils.twin.load_proposal import load_lines
 from ..plugin_utils.twin.load_search import find_loads
 from ..plugin_utils.twin.open_line import OPEN_LOAD, OPEN_UNITS, has_line, replace_content, with_lines
-from ..plugin_utils.twin.running import Survey, survey_hosts, wake_units
+from ..plugin_utils.twin.running import Survey, short_unit, survey_hosts, wake_units
 from ..plugin_utils.twin.standing_in import standing_in_of
 from ..plugin_utils.twin.tier_proposal import (
     propose_managed,
@@ -75,9 +74,21 @@ class ActionModule(TwinAction):
                 has_changed = True
                 for host in tier_places(members, cluster.node_groups())[tier]:
                     listed_units[host] += units
-        failed = {host: failed_units(survey) for host, survey in surveys.items()}
-        advice = memory_advice(surveys, self.lab.file)
-        for sentence in (*sentences_on(failed), *advice, *units_key.differences(listed_units, surveys)):
+        comparisons = loaded_cluster().comparisons.values()
+        added = [
+            f"{tier}/{short_unit(unit)}"
+            for each in comparisons
+            for tier, units in each.added.items()
+            for unit in units
+        ]
+
+        def is_left_out(host: str, unit: str) -> bool:
+            return any(each.reason_left_out(host, unit) for each in comparisons)
+
+        for sentence in (
+            *units_key.additions(added),
+            *units_key.differences(listed_units, surveys, is_left_out),
+        ):
             Display().display(f"units     {sentence}")
         ordered = standing_in_of(self.lab, self.paths, self.variables).ordered_names()
         for system in cluster.system_names():

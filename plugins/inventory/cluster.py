@@ -250,7 +250,7 @@ from ..plugin_utils.system.filled_loads import url_variables
 from ..plugin_utils.system.monitoring import monitoring_vars
 from ..plugin_utils.system.placed_commands import PlacedCommands
 from ..plugin_utils.system.system_model import System
-from ..plugin_utils.system.systems import all_systems, read_system, role_name
+from ..plugin_utils.system.systems import AMENDED, all_systems, read_system, role_name
 from ..plugin_utils.system.tiers import tier_problems
 
 
@@ -282,10 +282,15 @@ class InventoryModule(BaseInventoryPlugin):
     def _add_cluster(self, inventory, loader, path):
         folder, roles = path.resolve().parent, all_systems()
         data, source = read_source(path)
-        original = LabPaths(Path(STATE_DIR), str(data.get("testbed_id") if isinstance(data, dict) else None))
+        original_id = data.get("testbed_id") if isinstance(data, dict) else None
         if LAB_COPY in os.environ:
             data |= json.loads(os.environ[LAB_COPY])
+        AMENDED.clear()
         cluster, systems, fixed = read_cluster(data, source, roles, folder)
+        comparisons = {}
+        if cluster.site:
+            original = LabPaths(Path(STATE_DIR), str(original_id))
+            systems, comparisons = as_deployed(cluster, systems, original)
         hosts = expand(cluster, systems, fixed=fixed)
         if "plugin" not in data:
             Display().warning(
@@ -300,6 +305,8 @@ class InventoryModule(BaseInventoryPlugin):
             twin = twin_lab(cluster, cluster.site, path, own_roles, original.testbed_id, read)
         lab = {**lab_vars(cluster), **provider_lab_vars(cluster, folder), **monitoring_vars(systems)}
         lab["testbed_roles"] = {short_name(name): role_name(name) for name in systems}
+        if cluster.twin:
+            inventory.add_group("testbed_twin")
         if cluster.twin and not any(system.reset for system in systems.values()):
             lab["testbed_restores"] = True
             inventory.add_group("testbed_restorable")  # a first play's `hosts` cannot read hostvars
@@ -317,7 +324,7 @@ class InventoryModule(BaseInventoryPlugin):
             by_short_name = {**loaded_cluster().systems, **by_short_name}
         needs_own_vaults = not (twin or cluster.attach) and url_variables(by_short_name.values())
         in_vaults = texts_in_own_vaults(path, loader) if needs_own_vaults else ()
-        hand_over(LoadedCluster(by_short_name, twin, attached, in_vaults))
+        hand_over(LoadedCluster(by_short_name, twin, attached, in_vaults, comparisons))
         if twin:
             lab = {**lab, SITE_VALUES: str(original.secrets / "values.json")}
         for name, value in lab.items():
@@ -361,6 +368,24 @@ def read_cluster(data, source, roles, folder):
         if not stopping:
             check_system(name, system, cluster, roles[name])
     return cluster, systems, fixed
+
+
+def as_deployed(cluster, systems, lab):
+    """Return a twin's systems with the units of its last deployment, and how their files differ from that."""
+    from ..plugin_utils.twin.deployed_units import DeployedUnits, compare_systems  # slow import
+
+    members = {name: cluster.members(name) for name in systems}
+    compared = compare_systems(
+        systems, members, cluster.node_groups(), DeployedUnits.read(lab.last_deployment)
+    )
+    # Only a grid has a cell in which it reports a failed unit.
+    amended = {
+        name: each.amended(without_failed="grid" in playbook_names()) for name, each in compared.items()
+    }
+    AMENDED.update(
+        {short_name(name): each for name, each in amended.items() if each.tiers != systems[name].tiers}
+    )
+    return systems | amended, {short_name(name): each for name, each in compared.items()}
 
 
 def check_system(name, system, cluster, role):

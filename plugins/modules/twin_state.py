@@ -15,14 +15,17 @@ description:
 options:
   state:
     description:
-      - V(due) only returns whether a grid or a search has ended without its last reset.
+      - V(due) only returns whether the twin needs a reset, and why it is not healthy.
+      - V(outdated) only says and returns whether it needs a deployment.
+      - V(clean) takes away what a run or an unfinished deployment has left, before the playbooks run.
       - V(started) starts the units that an interrupted restore has left out.
+      - V(checked) fails unless the deployed site serves, and records its services and its failed units.
       - V(kept) makes the present state the deployed one.
       - V(restored) returns to it.
       - V(healthy) waits for the site after its playbooks have run again.
     type: str
     required: true
-    choices: [due, started, kept, restored, healthy]
+    choices: [due, outdated, clean, started, checked, kept, restored, healthy]
 """
 
 EXAMPLES = r"""
@@ -37,6 +40,15 @@ is_due:
   description: Whether the twin needs a reset before it is used again.
   returned: with O(state=due)
   type: bool
+is_outdated:
+  description: Whether the twin is up, but lacks a complete deployment of the present repository.
+  returned: with O(state=outdated)
+  type: bool
+problems:
+  description: Why the twin is not healthy, whatever its hosts answer.
+  returned: with O(state=due)
+  type: list
+  elements: str
 needs_playbooks:
   description: Whether the restore was impossible, or not enough.
   returned: with O(state=restored)

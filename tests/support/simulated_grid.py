@@ -58,7 +58,8 @@ class Simulation:
         self.live = mock.Mock(redraws=False)
         self.boot = settings.get("boot")
         twin = TwinFacts(has_copies=False, is_current=True, playbook_s=300) if self.boot else None
-        GridRun(space, self.summary, self.folder, self.live, self.labs, self.labs > 1, twin).run(
+        failed_rows = settings.get("failed_rows", ())
+        GridRun(space, self.summary, self.folder, self.live, self.labs, self.labs > 1, twin, failed_rows).run(
             self, self.is_interrupted
         )
 

@@ -27,12 +27,13 @@ from .named_ports import places_of_settings
 
 UNIT_TYPES = "service,socket,timer,path"
 PROPERTIES = (
-    "Result,"
+    "Result,NRestarts,Names,ExecMainStatus,MemoryMax,"
     "Id,LoadState,ActiveState,SubState,Type,Transient,UnitFileState,TriggeredBy,FragmentPath,DropInPaths,"
     "InactiveExitTimestampMonotonic,ConditionResult,ConditionTimestampMonotonic,Accept"
 )
 LISTENING = "0A"
 FOLDERS_OF_PACKAGES = ("/lib/", "/usr/lib/")
+FOLDERS_OF_ADMINISTRATOR = ("/etc/", "/usr/local/")
 
 Properties = Mapping[str, str]
 
@@ -91,6 +92,10 @@ def _facts(unit: Properties, enrolled_s: float, of_image: Sequence[str]) -> dict
     return {
         "name": unit["Id"],
         "result": unit.get("Result", "success"),
+        "exit_status": int(unit.get("ExecMainStatus") or 0),
+        "restarts": int(unit.get("NRestarts") or 0),
+        "has_memory_limit": unit.get("MemoryMax", "").isdecimal(),
+        "aliases": [name for name in unit.get("Names", "").split() if name != unit["Id"] and '"' not in name],
         "state": unit["ActiveState"],
         "sub_state": unit["SubState"],
         "is_one_shot": unit.get("Type") == "oneshot",
@@ -100,6 +105,7 @@ def _facts(unit: Properties, enrolled_s: float, of_image: Sequence[str]) -> dict
         "sockets": [name for name in unit.get("TriggeredBy", "").split() if name.endswith(".socket")],
         "starts_instances": unit.get("Accept") == "yes",
         "is_of_package": unit.get("FragmentPath", "").startswith(FOLDERS_OF_PACKAGES),
+        "is_own_file": unit.get("FragmentPath", "").startswith(FOLDERS_OF_ADMINISTRATOR),
         "programs": sorted({process.name for process in of_units([unit["Id"]])}) if is_running else [],
         "is_touched": is_wanted or (is_in_use and _has_newer_file(_places(unit), enrolled_s)),
     }

@@ -170,7 +170,13 @@ class DeployedDisk:
         self._restored.unlink(missing_ok=True)
 
     def finish(self) -> None:
-        """Undo the changes of a node, whose root must not be mounted; raises LabError or OSError."""
+        """Undo the changes of a node, whose root must not be mounted; raises LabError or OSError.
+
+        A node that has never been deployed returns to its disk from before the first playbook.
+        """
+        if self.has_blank() and not self.exists():
+            self.make_blank()
+            return
         upper = self._paths.upper
         since_ns = self._last_restore_ns()
         if self._stores.exists():

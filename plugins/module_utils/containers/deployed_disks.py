@@ -76,13 +76,19 @@ class DeployedDisks:
         """Boot all hosts from their copies, and wait until they answer ssh; raises LabError or OSError."""
         self._boot(limits, from_copies=True)
 
+    def with_good_state(self) -> list[str]:
+        """Return the hosts that have a copy, be it only from before their first playbook."""
+        disks = {node.name: DeployedDisk(node.paths) for node in self._nodes}
+        return [name for name, disk in disks.items() if disk.exists() or disk.has_blank()]
+
     def reboot(self, limits: Mapping[str, Limits]) -> None:
         """Cut the power of all hosts, and boot them with what they have written; raises the same errors."""
         self._boot(limits, from_copies=False)
 
     def _boot(self, limits: Mapping[str, Limits], from_copies: bool) -> None:
         with locked(self._lab.paths):
-            if not (self.exist() and SiteNetwork(self._lab.paths).exists()):
+            has_copies = len(self.with_good_state()) == len(self._nodes)
+            if not (has_copies and SiteNetwork(self._lab.paths).exists()):
                 raise LabError("the lab is not up; run `testbed up`")
             made_from = {node.name: node.made_from() or {} for node in self._nodes}
             _on_each(self._nodes, lambda node: node.kill(KILL_S))

@@ -30,6 +30,8 @@ ORIGINS = "origins.json"
 """The controller's record of which task has done what."""
 READ_FILES = "read-files.json"
 """The controller's record of what the playbooks have read there."""
+DEPLOYED_UNITS = "units.json"
+"""The controller's record of the services and the failed units that the playbooks have left."""
 SEAL = "seal"
 """What the playbooks wrote on the controller, such as generated passwords."""
 DEPLOYED_SEAL = "deployed-seal"
@@ -39,7 +41,17 @@ STOOD_IN = "stood-in.json"
 """The controller's record of what the twin has stood in for."""
 AUTHORITIES = "authorities"
 """The folder with the twin's own certificate authority, and with the list of those that it trusts."""
-OF_THE_LAB = ("ssh", DEPLOYED_SEAL, "lab.json", DEPLOYED, ORIGINS, READ_FILES, STOOD_IN, AUTHORITIES)
+OF_THE_LAB = (
+    "ssh",
+    DEPLOYED_SEAL,
+    "lab.json",
+    DEPLOYED,
+    DEPLOYED_UNITS,
+    ORIGINS,
+    READ_FILES,
+    STOOD_IN,
+    AUTHORITIES,
+)
 MONITORING_UNITS = (f"{UNITS}-exporter.service", f"{UNITS}-prometheus.service")
 
 

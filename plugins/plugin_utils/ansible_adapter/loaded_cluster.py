@@ -17,7 +17,7 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ...module_utils.cluster_view import ClusterView
 from ..attached.site import AttachedSite
@@ -31,6 +31,9 @@ from ..system.sent_load import values_for_sender
 from ..system.system_model import System
 from .url_values import values_of_hosts
 
+if TYPE_CHECKING:  # slow import, only for a twin
+    from ..twin.deployed_units import Comparison
+
 
 @dataclass(frozen=True)
 class LoadedCluster:
@@ -43,6 +46,8 @@ class LoadedCluster:
     """None also for a command that only heals or detaches the hosts."""
     in_vaults: Collection[str] = field(default=(), repr=False)
     """The texts in the vaults of the testbed's own inventory, if a URL may have one."""
+    comparisons: Mapping[str, Comparison] = field(default_factory=dict)
+    """How each system of a twin that has tiers differs from its last deployment."""
 
     @property
     def terms(self) -> Terms | None:

@@ -17,7 +17,8 @@ from ..strategy.fault_plan import FaultPlan
 from ..strategy.space import Space
 from ..system.systems import read_system
 from ..twin import wear
-from ..twin.deployed_state import DeployedState
+from ..twin.deployed_units import FailedRow
+from ..twin.running import short_unit
 from .campaign_action import CampaignAction
 from .loaded_cluster import loaded_cluster
 from .provider_faults import lab_of
@@ -42,31 +43,27 @@ class SearchingAction(CampaignAction):
         ]
         return beginning.new_summary(space, shard, budget_s, deployed)
 
-    def _deployed_state(self) -> DeployedState | None:
-        is_twin = loaded_cluster().twin is not None
-        return DeployedState.read(lab_of(self.cluster.testbed_id, self.variables).home) if is_twin else None
-
-    def _announce_deployment(self) -> None:
-        """Say if the first episode has to wait for a twin's playbooks."""
-        twin = loaded_cluster().twin
-        state = self._deployed_state()
-        if twin and state and state.checksum != twin.checksum:
-            self.live.say("The repository has changed. The twin is reset, and then your playbooks run again.")
+    @staticmethod
+    def failed_rows(space: Space) -> list[FailedRow]:
+        """Return the units of a twin's system that had failed after its deployment."""
+        comparison = loaded_cluster().comparisons.get(space.system)
+        return comparison.failed_rows if comparison else []
 
     def run_campaign(
         self, space: Space, summary: Summary, folder: Path | None, work_in: Callable[[Path], Runner[Any]]
     ) -> dict[str, Any]:
         """Run a campaign in its `folder`, or in a new one; returns the task's result."""
         self.confirm_erasing()
-        self._announce_deployment()
         shard = f"-{summary.shards[0]}-of-{summary.of_shards}" if summary.of_shards > 1 else ""
         folder = folder or self.new_folder(f"{summary.command}-{summary.scenario}{shard}")
         summary.run = folder.name
         summary.inventory = self.inventory_option
         with self.labs(folder, scenario_of(FaultPlan(space.short_ms), 1, space)) as labs:
             work_in(folder).run(labs, self.interrupted)
-        if state := self._deployed_state():  # only now, as the campaign may have deployed a change
-            summary.failed_units = {name: host.failed for name, host in state.hosts.items() if host.failed}
+        if not summary.is_grid:  # a grid has a cell for each
+            summary.failed_units = {}
+            for failure in (failure for row in self.failed_rows(space) for failure in row.failures):
+                summary.failed_units.setdefault(failure.host, []).append(short_unit(failure.unit))
         from ..campaign import publish  # a large import would slow down every fork
 
         if self.cluster.restores and wear.is_reset_due(lab_of(self.cluster.testbed_id, self.variables)):

@@ -35,7 +35,7 @@ def restorer_of(variables: Mapping[str, Any], cluster: ClusterView, hosts: Hosts
         hosts=hosts,
         names=names,
         disks=DeployedDisks(paths, names, cluster.observers) if has_containers else None,
-        limits={name: _limits(variables["hostvars"][name]) for name in names if has_containers},
+        limits={name: limits_of(variables["hostvars"][name]) for name in names if has_containers},
         floating_addresses=list(dict.fromkeys(cluster.floating_addresses)),
         loads=list(loads_of(cluster)),
         longest_outage_s=max(
@@ -61,7 +61,7 @@ def boot_twin(state: TwinState, variables: Mapping[str, Any], is_monitored: bool
             str(host["testbed_lab_address"]),
             ipaddress.ip_network(subnet).prefixlen,
             str(host["testbed_gateway"]),
-            _limits(host),
+            limits_of(host),
         )
         for host in hosts
     ]
@@ -71,7 +71,8 @@ def boot_twin(state: TwinState, variables: Mapping[str, Any], is_monitored: bool
         (paths.home / UNFINISHED).touch()
 
 
-def _limits(host: Mapping[str, Any]) -> Limits:
+def limits_of(host: Mapping[str, Any]) -> Limits:
+    """Return the limits in the variables of a container."""
     return Limits(
         int(host["testbed_memory_bytes"]),
         float(host["testbed_cpus"]),

@@ -23,14 +23,16 @@ def boot_certificates(campaign: GridCampaign, grid: GridResults) -> Iterator[Cer
     if cell is None:
         return
     for failure in campaign.boots.findings:
-        finding = _certificate(cell, _sentence(failure), failure.first.at_s, failure.seen)
+        finding = certificate_without_run(
+            COLD_START, cell, _sentence(failure), failure.first.at_s, failure.seen
+        )
         finding.diagnosis = failure.missing.diagnosis
         finding.retried = Tally(failed=failure.seen, runs=len(campaign.boots.boots))
         finding.is_complete = not campaign.boots.wants_a_boot
         yield finding
     resets = campaign.space.cold_starts
     if _has_unexplained_resets(campaign) and not accepted_reason(campaign.space, COLD_START):
-        yield _certificate(cell, resets.sentence, resets.first_s, resets.failed)
+        yield certificate_without_run(COLD_START, cell, resets.sentence, resets.first_s, resets.failed)
 
 
 def boot_notes(campaign: GridCampaign) -> Iterator[str]:
@@ -61,9 +63,12 @@ def _sentence(failure: BootFailure) -> str:
     return f"After all hosts have booted at once, {failure.missing.words.removesuffix('.')}."
 
 
-def _certificate(cell: CellResult, sentence: str, first_s: float, seen: int) -> Certificate:
+def certificate_without_run(
+    kind: str, cell: CellResult, sentence: str, first_s: float, seen: int
+) -> Certificate:
+    """Return the finding of a cell that has failed although no plan has run."""
     return Certificate(
-        kind=COLD_START,
+        kind=kind,
         sentence=sentence,
         headline=sentence,
         first_s=first_s,

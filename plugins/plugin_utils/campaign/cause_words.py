@@ -12,7 +12,7 @@ from ..diagnosis.diagnosis import Diagnosis, Remedy, TriedFix
 from ..diagnosis.remedies.packages import review_by_name
 from ..diagnosis.remedies.tasks import file_name, remedies_words, remedy_words, warnings_of
 from ..manual import MISTAKES_GUIDE
-from ..records.judgement import COLD_START, NOT_RESTARTED
+from ..records.judgement import NOT_RESTARTED
 from .summary import Certificate, Part
 
 FIXES = "fixes"
@@ -34,7 +34,7 @@ def worst_first(findings: Sequence[Certificate]) -> list[Certificate]:
     """Return a grid's findings with lost writes first, then by the length of their outages."""
 
     def rank(finding: Certificate) -> _Urgency:
-        is_confirmed = bool(finding.rate.failed) or finding.kind == COLD_START
+        is_confirmed = bool(finding.rate.failed) or not finding.records
         return _Urgency(not is_confirmed, -finding.lost, -finding.longest_s, finding.kind == NOT_RESTARTED)
 
     return sorted(findings, key=rank)

@@ -19,6 +19,7 @@ from ..strategy.grid.grid_results import CellResult
 from ..strategy.grid.selection import FAILED, Selection, Titles, names_in, renamed, select, wants_failed
 from ..strategy.space import Space
 from .earlier_grids import latest_answers
+from .failed_unit_cells import DEPLOYED
 
 
 def only_system(cluster: ClusterView) -> str:
@@ -91,8 +92,9 @@ def _is_surely_empty(selection: Selection, space: Space) -> bool:
 
 def _failed_cells(earlier: EarlierGrid, runs_dir: Path, scenario: str) -> list[CellResult]:
     """Return the cells whose latest answer is a failure; raises InputError."""
-    cells = [cell for cell in earlier.cells if cell.has_failed]
+    # Every grid has the cells of the units that are failed now, and no other can be selected.
+    cells = [cell for cell in earlier.cells if cell.has_failed and cell.id.fault != DEPLOYED]
     if not cells:
-        reason = "no cell has failed" if earlier.cells else f"{runs_dir} has no grid of {scenario}"
+        reason = "no cell has failed in a run" if earlier.cells else f"{runs_dir} has no grid of {scenario}"
         raise InputError(Mistake("only", given=f"{FAILED}, but {reason}", allowed="rows or columns"))
     return cells

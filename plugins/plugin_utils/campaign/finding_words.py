@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 
 from ...module_utils.words import counted, listed
 from ..diagnosis.diagnosis import Diagnosis
-from ..records.judgement import OUTAGE, TWO_HOLDERS
+from ..records.judgement import FAILED_AFTER_DEPLOYMENT, OUTAGE, TWO_HOLDERS
 from ..report.words import took
 from ..strategy.findings.statistics import Tally
 from .cause_words import Row, diagnosis_rows, explaining_rows, problem_title, worst_first
@@ -56,7 +56,8 @@ def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
         yield "kind", finding.failure.slug
     yield from (("secret", line) for line in finding.secrets)
     if not finding.records:
-        yield "run it", f"testbed grid --only 'cold start' {summary.inventory}".strip()
+        command = "up" if finding.kind == FAILED_AFTER_DEPLOYMENT else "grid --only 'cold start'"
+        yield "run it", f"testbed {command} {summary.inventory}".strip()
         return
     file = finding.file or f"{folder}/{RECORDS}/{finding.records}/scenario.yml"
     yield "run it", f"testbed run {shlex.quote(file)} {summary.inventory}".strip()
@@ -122,6 +123,9 @@ def proof_rows(finding: Certificate, summary: Summary) -> Iterator[Row]:
 
 def _cell_rows(finding: Certificate, summary: Summary) -> Iterator[Row]:
     """Yield how often a grid's finding came back, and its faults unless its cells name them."""
+    if finding.kind == FAILED_AFTER_DEPLOYMENT:
+        yield "seen", "before any fault"
+        return
     if not finding.records:
         boots = finding.retried
         if boots.runs:

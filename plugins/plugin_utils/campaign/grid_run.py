@@ -19,7 +19,8 @@ from ..strategy.outcome import Outcome
 from ..strategy.space import Space
 from ..strategy.stages.boots import TwinFacts
 from ..strategy.trial import Episode
-from . import grid_tables, journal, words
+from ..twin.deployed_units import FailedRow
+from . import failed_unit_cells, grid_tables, journal, words
 from .activity import lab_activities
 from .boot_findings import boot_notes
 from .cell_certificates import cell_certificates
@@ -57,9 +58,11 @@ class GridRun(Runner[GridCampaign]):
         most_labs: int,
         tries_fixes: bool = False,
         twin: TwinFacts | None = None,
+        failed_rows: Sequence[FailedRow] = (),
     ):
         super().__init__(GridCampaign(space, summary.shard, twin), summary, folder, live)
         self._most_labs = most_labs
+        self._failed_rows = failed_rows
         self._tries_fixes = tries_fixes
         self._is_finished = False
         self._fruitless: set[tuple[bool, tuple[str, ...]]] = set()
@@ -187,10 +190,12 @@ class GridRun(Runner[GridCampaign]):
     def _summarize(self) -> None:
         summary = self._summary
         summary.grid = self._campaign.whole_grid
+        of_cells = list(cell_certificates(self._campaign, summary.grid))
+        summary.grid.cells = [*map(failed_unit_cells.cell_of, self._failed_rows), *summary.grid.cells]
         if summary.earlier:
             mark_changes(summary.grid, summary.earlier)
-        of_cells = cell_certificates(self._campaign, summary.grid)
-        summary.findings = simplest_of_each_cause([*of_cells, *summary.inherited.findings])
+        of_units = failed_unit_cells.findings_of(self._failed_rows)
+        summary.findings = simplest_of_each_cause([*of_units, *of_cells, *summary.inherited.findings])
         summary.boot_notes = list(boot_notes(self._campaign))[:MOST_ITEMS]
 
     def _save(self) -> None:

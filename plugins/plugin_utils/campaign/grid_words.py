@@ -8,6 +8,7 @@ from ...module_utils.words import counted
 from ..records.short_names import short_names
 from ..report.words import took
 from ..site_map.words import REQUEST_PATH, flow_lines
+from ..strategy.grid.changes import has_answer
 from . import grid_tables
 from .cause_words import problem_title, worst_first
 from .summary import Summary
@@ -67,6 +68,8 @@ def comparison(summary: Summary) -> list[str]:
             return ["There is no earlier grid, so every failed cell counts as worse."]
         return []
     cells = summary.grid.cells
+    if not any(map(has_answer, cells)):  # nothing was compared
+        return []
     worse = [cell for cell in cells if cell.change_words == "worse"]
     new = [cell for cell in cells if cell.change_words == "new"]
     better = [cell for cell in cells if cell.change_words == "better"]

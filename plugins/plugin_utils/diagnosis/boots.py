@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterable, Iterator
 
 from . import places
 from .diagnosis import Diagnosis
@@ -45,9 +45,14 @@ def has_failed_to_start(down: DownUnit) -> bool:
 
 def refused_host(down: DownUnit, inside: Collection[str]) -> str:
     """Return a host outside the twin that the unit could not reach; `inside` has the twin's own names."""
-    for line in down.lines:
-        if REFUSAL.search(line.text):
-            for host in _hosts_in(line.text):
+    return outside_host((line.text for line in down.lines), inside)
+
+
+def outside_host(lines: Iterable[str], inside: Collection[str]) -> str:
+    """Return the first host outside the twin that some lines of a log call unreachable."""
+    for line in lines:
+        if REFUSAL.search(line):
+            for host in _hosts_in(line):
                 if host not in inside:
                     return host
     return ""

@@ -59,6 +59,8 @@ class ClusterStatus(BaseModel):
     started_at: str | None
     reset_is_due: bool = False
     """Whether a grid or a search has ended without the last reset of a twin, or is still running."""
+    problems: list[str] = []
+    """What is wrong with the deployment of a twin, whatever its hosts answer."""
     nodes: list[HostStatus]
 
     @property
@@ -67,7 +69,7 @@ class ClusterStatus(BaseModel):
         statuses = {host.status for host in self.nodes}
         if "unreachable" in statuses:
             return ExitStatus.UNREACHABLE
-        return ExitStatus.CLUSTER_NOT_HEALTHY if "unhealthy" in statuses else 0
+        return ExitStatus.CLUSTER_NOT_HEALTHY if "unhealthy" in statuses or self.problems else 0
 
 
 def cluster_status(answers: Sequence[Answer]) -> ClusterStatus:
@@ -75,7 +77,8 @@ def cluster_status(answers: Sequence[Answer]) -> ClusterStatus:
     hosts = [_host_status(answer) for answer in answers]
     statuses = {host.status for host in hosts}
     status: Literal["healthy", "degraded", "down"] = "degraded"
-    if statuses == {"healthy"}:
+    problems = [printable(problem, 500) for problem in answers[0].get("problems", ())]
+    if statuses == {"healthy"} and not problems:
         status = "healthy"
     elif statuses == {"unreachable"}:
         status = "down"
@@ -85,6 +88,7 @@ def cluster_status(answers: Sequence[Answer]) -> ClusterStatus:
         status=status,
         started_at=min(filter(None, (host.started_at for host in hosts)), default=None),
         reset_is_due=any(answer.get("reset_is_due") for answer in answers),
+        problems=problems,
         nodes=hosts,
     )
 
@@ -148,7 +152,7 @@ def status_lines(status: ClusterStatus) -> list[str]:
             *due,
         ]
     since = f", started at {_time(status.started_at)}" if status.started_at else ""
-    lines = [f"{status.cluster} ({status.provider}) is {status.status}{since}", *due, ""]
+    lines = [f"{status.cluster} ({status.provider}) is {status.status}{since}", *status.problems, *due, ""]
     name_width = max(len(host.name) for host in status.nodes)
     address_width = max(len(host.address) for host in status.nodes)
     for host in status.nodes:

@@ -39,6 +39,7 @@ BACKUP_FAILED = "backup failed"
 NOT_REPLACED = "host not replaced"
 SECOND_CLUSTER = "second cluster"
 COLD_START = "cold start"
+FAILED_AFTER_DEPLOYMENT = "unit failed"
 MISSED_CRITERION = "missed criterion"
 """The kind of any other failure: a finding's file may have been given further criteria."""
 

@@ -70,6 +70,7 @@ _WORDS = {
     judgement.NOT_REPLACED: _Words("A host cannot be replaced", "not replaced"),
     judgement.SECOND_CLUSTER: _Words("A new host founds a second cluster", "second cluster"),
     judgement.COLD_START: _Words("The site does not survive a cold start", "does not come back"),
+    judgement.FAILED_AFTER_DEPLOYMENT: _Words("A unit has failed after the deployment", "has failed"),
     judgement.MISSED_CRITERION: _Words("A run misses a criterion", "missed criterion"),
     _LOST_IN_HISTORY: _Words("Acknowledged writes are lost", "writes lost"),
     "money destroyed": _Words("Money is destroyed", "money destroyed"),

@@ -57,7 +57,7 @@ def mappings() -> dict[str, Schema]:
 def written_pages() -> list[str]:
     """Return the pages with tables of keys. A new fault type may not have its page yet."""
     faults = sorted(f"faults/{path.name}" for path in FOLDER.glob("faults/*.md"))
-    return ["cluster.md", "system.md", "clients.md", "scenarios.md", *faults]
+    return ["cluster.md", "system.md", "clients.md", "scenarios.md", "twins.md", *faults]
 
 
 def page_with_keys(page: str) -> str:

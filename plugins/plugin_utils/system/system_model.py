@@ -112,6 +112,12 @@ class System(LoadAndPromises):
     """The units of [tiers](system.md#tiers) that a [cluster manager](map.md#units-that-move) starts on some
     of their hosts. The testbed never starts them.
     """
+    left_out: dict[
+        Annotated[str, Field(pattern=r"^([^/]+/)?[^/]+$")], Annotated[str, Field(min_length=1)]
+    ] = Field(default={})
+    """The units of a twin that [get no row and no finding](twins.md#new-and-failed-units), as `TIER/UNIT` or
+    `UNIT`, each with your reason.
+    """
     clients_use: list[str] = Field(default=[])
     """The [tiers](system.md#tiers) that the client talks to.
     Default: all nodes with units
@@ -208,6 +214,24 @@ class System(LoadAndPromises):
     def tiers(self) -> dict[str, list[str]] | None:
         """The units of each tier; None if every node has all `units`."""
         return self._tiers
+
+    def with_tiers(self, tiers: dict[str, list[str]], managed: list[str]) -> System:
+        """Return a copy with other units, in which no key names a unit that is gone."""
+        units = list(dict.fromkeys(unit for own in tiers.values() for unit in own))
+        gone = {short_name(unit) for unit in self.units if unit not in units}
+        for tier, own in (self.tiers or {}).items():
+            gone.update(f"{tier}/{short_name(unit)}" for unit in own if unit not in tiers.get(tier, ()))
+
+        def stays(name: str) -> bool:
+            return name in tiers or name.removesuffix(".service") not in gone
+
+        update: dict[str, Any] = {"units": units, "managed": [unit for unit in managed if unit in units]}
+        if gone:
+            update["may_stay_down"] = {name: why for name, why in self.may_stay_down.items() if stays(name)}
+            update["outage"] = self.outage.model_copy(update={"exempt": [*filter(stays, self.outage.exempt)]})
+        copy = self.model_copy(update=update)
+        copy._tiers = tiers
+        return copy
 
     @property
     def containers(self) -> Containers | None:

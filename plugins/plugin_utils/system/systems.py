@@ -29,6 +29,8 @@ from .system_warnings import shell_warnings, system_warnings
 ROLES_DIR = ROLES.resolve()
 GALLERY_DIR = ROLES_DIR.with_name("gallery")
 DEPRECATED_KEYS = {"observer_packages": "client_packages"}
+AMENDED: dict[str, System] = {}
+"""The systems of the loaded twin whose units its last deployment has amended, by their short names."""
 
 MARKED_LIMIT = re.compile(r"^longest_outage:.*# FILL IN", re.MULTILINE)
 
@@ -76,6 +78,8 @@ def read_system(name: str) -> System:
     if folder is None:
         raise InputError(not_among("system", name, all_systems()))
     name = short_name(name)
+    if name in AMENDED:
+        return AMENDED[name].model_copy()
     add_role(name, folder)
     try:
         all_workloads()

@@ -38,6 +38,10 @@ def tier_problems(system: System, members: Sequence[str], groups: Groups) -> Ite
     for name in system.tiers or ():
         if name not in places:
             yield not_among(f"units.{name}", name, places, ", the system's groups and nodes in cluster.yml")
+    for name in system.left_out:
+        tier = name.rpartition("/")[0]
+        if tier and tier not in places:
+            yield not_among("left_out", tier, places, ", the system's groups and nodes in cluster.yml")
 
 
 def tier_places(members: Sequence[str], groups: Groups) -> dict[str, list[str]]:

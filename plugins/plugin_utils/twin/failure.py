@@ -22,7 +22,6 @@ from .kernel_limits import CONTAINERS, beyond_containers
 from .playbooks import FailedTask, PlaybookResult
 from .refusals import advise
 from .secret_stand_in import advise_stand_in
-from .unfinished import Unfinished, advice_after_failure
 from .unit_logs import HostReport
 
 MAX_NAMED = 5
@@ -35,7 +34,6 @@ _MAY_BE_DISTRUST = re.compile(r"(?i)certificate[ _](verif|signed by unknown|prob
 def explain_failure(
     result: PlaybookResult,
     reports: Mapping[str, HostReport],
-    unfinished: Unfinished | None,
     lab: TwinLab,
     log: Path,
     on_absent_hosts: Sequence[str] = (),
@@ -62,8 +60,6 @@ def explain_failure(
     lines.append(
         f"Ansible's output is in {log}. The lab stays up: repeat `testbed up`, or look with `testbed ssh`."
     )
-    if unfinished:
-        lines.append(advice_after_failure(unfinished))
     return lines
 
 

@@ -31,7 +31,7 @@ from ..users_ansible import (
     task_events,
     variables,
 )
-from ..users_ansible.handlers import Handlers, parse_handlers
+from ..users_ansible.handlers import Changes, Handler, Handlers, parse_changes, parse_handlers
 from ..users_ansible.installation import UsersAnsible, find_ansible
 from ..users_ansible.outcome import Playbook, TaskResult, parse_tasks
 from ..users_ansible.vault import split_vault_arguments, vault_environment
@@ -96,13 +96,12 @@ class PlaybookResult:
     status: int
     failed: list[FailedTask]
     blocked: list[Refusal]
-    has_begun: bool = False
-    """Whether any task has started. After a syntax error, none has."""
     handlers: Handlers = field(default_factory=Handlers)
     origins: Sequence[Origin] = ()
     failed_lookups: Sequence[str] = ()
     """The lookups in a store of secrets that may have caused the failure."""
     tasks: Sequence[TaskResult] = ()
+    changes: Changes = field(default_factory=Changes)
 
 
 @dataclass(frozen=True)
@@ -123,11 +122,16 @@ class Deployment:
         return AbsentHosts(self.lab, self.inputs.inventory)
 
     def run_playbooks(
-        self, show: Callable[[str], None], in_colour: bool = False, ask: Ask | None = None
+        self,
+        show: Callable[[str], None],
+        in_colour: bool = False,
+        ask: Ask | None = None,
+        lost: Sequence[Handler] = (),
     ) -> PlaybookResult:
         """Run the playbooks, and `show` each line of their output; raises LabError or OSError.
 
-        With `ask`, the user decides about each outside host that is not listed.
+        With `ask`, the user decides about each outside host that is not listed. The `lost` handlers of an
+        earlier try are notified again.
         """
         twin = self.lab.site.twin
         blocked: list[Refusal] = []
@@ -136,6 +140,7 @@ class Deployment:
             if in_colour:
                 environment.setdefault("ANSIBLE_FORCE_COLOR", "true")
             _add_callback(seal, origin_events)
+            seal.add_file(task_events.LOST_HANDLERS_FILE, json.dumps([(one.host, one.name) for one in lost]))
             if ask:
                 _add_callback(seal, late_answers)
             self._refresh_apt_lists(show)
@@ -145,6 +150,7 @@ class Deployment:
             self._record_reads(watch, show)
             tasks = self._tasks(seal)
             handlers = parse_handlers(seal.read_file(task_events.HANDLERS_FILE))
+            changes = parse_changes(seal.read_file(task_events.CHANGES_FILE))
             origins = parse_origins(seal.read_file(origin_events.FILE), self.lab.folder)
             lookups = read_failed_lookups(seal)
         failures = [task for task in tasks if task.status in ("failed", "unreachable")]
@@ -152,9 +158,8 @@ class Deployment:
             FailedTask(task.host, task.name, task.place, task.action, task.message, task.delegates)
             for task in failures
         ]
-        return PlaybookResult(
-            status, failed, blocked, bool(tasks), handlers, origins, lookups_behind(failures, lookups), tasks
-        )
+        behind = lookups_behind(failures, lookups)
+        return PlaybookResult(status, failed, blocked, handlers, origins, behind, tasks, changes)
 
     def _record_reads(self, watch: ReadWatch, show: Callable[[str], None]) -> None:
         """Keep what the playbooks have read, so that the next test notices a change to any of it."""

@@ -92,14 +92,12 @@ class Restorer:
     def keep(self) -> str:
         """Make the present state the deployed one; returns why copying has failed. Raises LabError."""
         self.discard()
-        wait_until(
-            lambda: len(self._held(self._survey())) == len(self.floating_addresses), FLOATING_S, POLL_S
-        )
-        surveys = self._survey()
-        # The first `up` lists the units only later.
-        unlisted = {name: survey.services for name, survey in surveys.items() if not self.groups}
-        units = {host.name: unlisted.get(host.name, host.settings.units) for host in self._site_hosts()}
-        wake_units(self._site_hosts(), surveys, units)
+        wait_until(lambda: len(self._held(self.survey())) == len(self.floating_addresses), FLOATING_S, POLL_S)
+        surveys = self.survey()
+        # The tiers get a new service only after its deployment.
+        unlisted = {name: survey.services for name, survey in surveys.items()}
+        units = {host.name: [*host.settings.units, *unlisted[host.name]] for host in self.site_hosts()}
+        wake_units(self.site_hosts(), surveys, units)
         hosts = {name: DeployedHost.of(survey) for name, survey in surveys.items()}
         state = DeployedState(checksum=self.checksum, hosts=hosts, floating_addresses=self._held(surveys))
         state.deployed_at = datetime.now(UTC).strftime("%Y-%m-%d %H:%M UTC")
@@ -118,10 +116,16 @@ class Restorer:
             return f"the deployed disks were not copied: {printable(error)}"
         return ""
 
-    def _survey(self) -> dict[str, Survey]:
-        return survey_hosts(self._site_hosts())
+    def load_problem(self) -> str:
+        """Send the system's load a few times; returns how it has failed."""
+        return try_loads(self.loads, self.hosts, self._agent)
 
-    def _site_hosts(self) -> list[Host]:
+    def survey(self) -> dict[str, Survey]:
+        """Return what runs on each host; raises LabError."""
+        return survey_hosts(self.site_hosts())
+
+    def site_hosts(self) -> list[Host]:
+        """Return the hosts without the observers."""
         return [self.hosts.by_name[name] for name in self.names]
 
     def _held(self, surveys: Mapping[str, Survey]) -> list[str]:
@@ -165,9 +169,7 @@ class Restorer:
             is_overdue = waited_s >= self._patience_s(state, HEALTH_S)
             present = self.cartographer.sockets(window_s)
             missing = boot_lacks(state, present, self.groups, self.accepted)
-            if not (missing or present.problems) and (
-                error := try_loads(self.loads, self.hosts, self._agent)
-            ):
+            if not (missing or present.problems) and (error := self.load_problem()):
                 missing = [BootLack("load", LOAD_FAILS, error)]
             is_final = all(lack.is_abandoned for lack in missing) and waited_s >= LATE_START_S
             if not present.problems and (not missing or is_final or is_overdue):
@@ -209,7 +211,7 @@ class Restorer:
     def serves(self, interrupted: Callable[[], bool]) -> bool:
         """Return whether the load succeeds soon. Unlike a restore, this starts nothing."""
         deadline_s = time.monotonic() + CHAIN_S
-        while try_loads(self.loads, self.hosts, self._agent):
+        while self.load_problem():
             if interrupted() or time.monotonic() >= deadline_s:
                 return False
             time.sleep(POLL_S)
@@ -231,10 +233,10 @@ class Restorer:
             is_late = time.monotonic() - began_s >= HELD_UP_S
             failed = {name: host.failed for name, host in state.hosts.items() if is_late}
             lack = self._ask_readiness(state, unwanted=failed) or self._difference(state.site_map)
-            if not lack and (problem := try_loads(self.loads, self.hosts, self._agent)):
+            if not lack and (problem := self.load_problem()):
                 lack = Lack(problem)
             if not lack and state.floating_addresses:
-                await_settled_holders(self._site_hosts(), state.floating_addresses)
+                await_settled_holders(self.site_hosts(), state.floating_addresses)
             if not lack or interrupted() or time.monotonic() >= deadline_s:
                 return lack
             time.sleep(POLL_S)
@@ -270,7 +272,7 @@ class Restorer:
             return host.ask("start_site", request)
 
         reports = {}
-        for name, answer in ask_all(self._site_hosts(), ask).items():
+        for name, answer in ask_all(self.site_hosts(), ask).items():
             if problem := problem_of(answer):
                 return Lack(f"{name}: {problem}", name)
             try:

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from fnmatch import fnmatchcase
 from typing import Annotated
 
 from pydantic import BaseModel, Field, ValidationError
@@ -14,21 +13,29 @@ from pydantic import BaseModel, Field, ValidationError
 from ...module_utils.faults._process_words import UNIT_TYPES
 from ...module_utils.lab.command import LabError
 from ...module_utils.linux.engine_containers import engine_of
+from ...module_utils.linux.processes import PROTECTED_UNITS
 from ...module_utils.linux.socket_activation import AT_BOOT
 from ..engine.answers import Answer, problem_of
 from ..engine.hosts import Host
 
 SERVICE = ".service"
-# The base system of a server or a cloud image, and the testbed itself.
-BASE_UNITS = (
-    "foundation-testbed-*", "systemd-*", "dbus", "dbus-broker", "ssh", "sshd", "ssh@*", "sshd[@-]*", "cron",
-    "anacron", "atd", "rsyslog", "syslog", "*getty", "*getty@*", "user@*", "user-runtime-dir@*", "polkit",
-    "packagekit", "unattended-upgrades", "apt-daily*", "networking", "ifup@*", "NetworkManager*", "cloud-*",
-    "qemu-guest-agent", "acpid", "irqbalance", "haveged", "uuidd", "auditd", "chrony", "ntp", "ntpsec",
-    "crond", "chronyd", "firewalld", "emergency", "rescue",
-    "containerd", "netavark-*", "podman",  # they only serve an engine
+# The base system of a server or a cloud image. Each name is exact, so that it takes no unit of the user's.
+BASE_UNITS = frozenset({
+    "dbus", "dbus-broker", "ssh", "sshd", "sshd-keygen", "sshd-unix-local", "sshd-vsock", "cron", "crond",
+    "anacron", "atd", "rsyslog", "syslog", "console-getty",
+    "polkit", "packagekit", "unattended-upgrades", "apt-daily", "apt-daily-upgrade",
+    "networking", "NetworkManager", "NetworkManager-dispatcher", "NetworkManager-wait-online",
+    "cloud-config", "cloud-final", "cloud-init", "cloud-init-hotplugd", "cloud-init-local", "cloud-init-main",
+    "cloud-init-network", "qemu-guest-agent", "acpid", "irqbalance", "haveged", "uuidd", "auditd", "chrony",
+    "chronyd", "ntp", "ntpsec", "firewalld", "emergency", "rescue",
+    "containerd", "podman", "netavark-dhcp-proxy", "netavark-firewalld-reload",  # they only serve an engine
     "apache-htcacheclean",  # installing apache2 starts it, although the package leaves it disabled
-)  # fmt: skip
+})  # fmt: skip
+BASE_TEMPLATES = frozenset({
+    "ssh", "sshd", "sshd-keygen", "sshd-unix-local", "sshd-vsock", "getty", "container-getty", "serial-getty",
+    "user", "user-runtime-dir", "ifup",
+})  # fmt: skip
+"""Those of the base system that have instances, such as `user@1000`."""
 
 UnitName = Annotated[str, Field(pattern=r"^[A-Za-z0-9:_.@\\-]{1,255}$")]
 
@@ -46,6 +53,11 @@ class Unit(BaseModel):
     state: str = "active"
     sub_state: str = "running"
     result: str = "success"
+    exit_status: int = 0
+    restarts: int = 0
+    """How often systemd has restarted it by itself."""
+    has_memory_limit: bool = False
+    aliases: list[UnitName] = []
     is_one_shot: bool = False
     is_transient: bool = False
     file_state: str = "enabled"
@@ -56,6 +68,8 @@ class Unit(BaseModel):
     """Whether it is a socket that starts another service for each connection."""
     is_of_package: bool = False
     """Whether its file is where packages have theirs."""
+    is_own_file: bool = False
+    """Whether its file is where an administrator puts one."""
     is_touched: bool = True
     programs: list[str] = []
     """The names of its processes."""
@@ -63,8 +77,14 @@ class Unit(BaseModel):
     @property
     def is_base(self) -> bool:
         """Whether every server has it, whatever its purpose."""
-        stem = self.name.rpartition(".")[0]
-        return not engine_of(self.name) and any(fnmatchcase(stem, pattern) for pattern in BASE_UNITS)
+        if engine_of(self.name):
+            return False
+        stem, has_instance, _instance = self.name.rpartition(".")[0].partition("@")
+        if stem.startswith("systemd-"):  # too many to list; one of the user's has its file elsewhere
+            return not self.is_own_file
+        return stem.startswith("foundation-testbed-") or stem in (
+            BASE_TEMPLATES if has_instance else BASE_UNITS
+        )
 
     @property
     def is_daemon(self) -> bool:
@@ -108,6 +128,8 @@ class Survey(BaseModel):
 
     def _is_service(self, unit: Unit) -> bool:
         if unit.is_base or unit.is_transient:  # a transient unit could not be started again
+            return False
+        if PROTECTED_UNITS.fullmatch(unit.name):  # no tier may list it
             return False
         if not unit.is_on_demand:
             return unit.is_running and unit.is_touched

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 
 import yaml
 
@@ -50,13 +50,27 @@ def with_tiers(content: bytes, tiers: Tiers, further: Sequence[str] = ()) -> byt
     return with_lines(content, OPEN_UNITS, lines)
 
 
-def differences(listed_units: Mapping[str, Sequence[str]], surveys: Mapping[str, Survey]) -> Iterator[str]:
+def additions(rows: Sequence[str]) -> Iterator[str]:
+    """Yield a sentence on the services that are tested although `system.yml` does not list them."""
+    if rows:
+        yield (
+            f"Also tested, although system.yml does not list them: {listed(_few(rows))}. "
+            f"To leave one out: left_out: {{{rows[0]}: REASON}}"
+        )
+
+
+def differences(
+    listed_units: Mapping[str, Sequence[str]],
+    surveys: Mapping[str, Survey],
+    is_left_out: Callable[[str, str], bool] = lambda _host, _unit: False,
+) -> Iterator[str]:
     """Yield a sentence on services that no tier lists, and one on listed units that do not exist. Pure."""
     unlisted: dict[str, list[str]] = {}
     missing: dict[str, list[str]] = {}
     for host, survey in surveys.items():
         for service in survey.left_out(listed_units[host]):
-            unlisted.setdefault(service, []).append(host)
+            if not is_left_out(host, service):
+                unlisted.setdefault(service, []).append(host)
         for unit in listed_units[host]:
             if not survey.has_unit(unit):
                 missing.setdefault(unit, []).append(host)

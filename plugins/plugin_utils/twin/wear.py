@@ -15,6 +15,8 @@ from ...module_utils.paths import RUNS, UNDO
 
 UNTOUCHED = "untouched"
 """A file of the lab, from the moment at which it last was in its deployed state."""
+WITHOUT_RUN = "without-run"
+"""A file of the lab, from the moment at which its hosts last had nothing that a run has left."""
 RESET_IS_DUE = "reset-is-due"
 """A file of the lab, from the first episode of a campaign until the next complete reset."""
 
@@ -22,6 +24,12 @@ RESET_IS_DUE = "reset-is-due"
 def note_deployed_state(lab: LabPaths) -> None:
     """Record that a twin is in its deployed state now."""
     (lab.home / UNTOUCHED).touch()
+    note_good_state(lab)
+
+
+def note_good_state(lab: LabPaths) -> None:
+    """Record that the hosts of a twin have nothing that a run has left."""
+    (lab.home / WITHOUT_RUN).touch()
     (lab.home / RESET_IS_DUE).unlink(missing_ok=True)
 
 
@@ -39,6 +47,7 @@ def note_use(lab: LabPaths) -> None:
 def note_campaign(lab: LabPaths) -> None:
     """Record that a campaign may leave damage behind, even if it is killed."""
     (lab.home / RESET_IS_DUE).touch()
+    (lab.home / WITHOUT_RUN).unlink(missing_ok=True)
     note_use(lab)
 
 
@@ -60,11 +69,26 @@ def is_untouched(lab: LabPaths, names: Iterable[str]) -> bool:
         return False
 
 
-def _telling_files(upper: Path) -> Iterator[Path]:
-    """Yield the folders in which a host's runs and faults appear, and all that it has written in /etc."""
+def has_had_run(lab: LabPaths, names: Iterable[str]) -> bool:
+    """Return whether a run or a fault may have left something on a twin of containers."""
+    try:
+        since_ns = (lab.home / WITHOUT_RUN).stat().st_mtime_ns
+        folders = (path for name in names for path in _run_folders(Node(lab, name).paths.upper))
+        return any(path.lstat().st_mtime_ns > since_ns for path in folders)
+    except OSError:
+        return True
+
+
+def _run_folders(upper: Path) -> Iterator[Path]:
+    """Yield the folders in which a host's runs and faults appear."""
     for folder in (RUNS, UNDO):
         if os.path.lexists(own := upper / folder.relative_to("/")):
             yield own
+
+
+def _telling_files(upper: Path) -> Iterator[Path]:
+    """Yield the folders of a host's runs and faults, and all that it has written in /etc."""
+    yield from _run_folders(upper)
     if not (upper / "etc").is_symlink():  # a host's link could lead anywhere on this machine
         for parent, _folders, names in os.walk(upper / "etc"):
             yield Path(parent)

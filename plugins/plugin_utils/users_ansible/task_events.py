@@ -8,6 +8,7 @@ That Ansible gets this file's text, so it imports nothing of the testbed, and wo
 from __future__ import annotations
 
 import json
+import re
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -18,6 +19,8 @@ from ansible.plugins.callback import CallbackBase
 
 FILE = "tasks.jsonl"
 HANDLERS_FILE = "handlers.jsonl"
+CHANGES_FILE = "changes.jsonl"
+LOST_HANDLERS_FILE = "lost-handlers.json"
 MAX_CHARACTERS = 2000
 
 
@@ -26,7 +29,10 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
 
     It appends one to `HANDLERS_FILE` when a handler is notified and when it has run. Ansible reports a
     notification only once it flushes the handlers, which a failed host never reaches. So this plugin looks
-    up the handlers of each changed task itself.
+    up the handlers of each changed task itself. `CHANGES_FILE` has the same for `when: x is changed`.
+
+    `LOST_HANDLERS_FILE` may list the handlers that a failed try has left pending. The first task that names
+    one of them notifies it, although that task now changes nothing.
     """
 
     CALLBACK_VERSION = 2.0
@@ -43,6 +49,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         """The hosts on which the items of a delegated loop have failed, by host and task."""
         self._pending: dict[tuple[str, str], str] = {}
         """The written names of the pending handlers, by host and `_identity`."""
+        lost = _path(LOST_HANDLERS_FILE)
+        self._lost = set(map(tuple, json.loads(lost.read_text(encoding="utf-8")))) if lost.exists() else set()
 
     def v2_playbook_on_play_start(self, play: Any) -> None:
         """Keep the play, which has the handlers."""
@@ -61,14 +69,25 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         """Record a task that has succeeded."""
         host, task, values = _parts(result)
         self._record(host, task, "changed" if values.get("changed") else "ok")
-        if values.get("changed") and task.notify:
-            for handler in _notified_handlers(task, self._play):
+        for handler in _notified_handlers(task, self._play) if task.notify else ():
+            is_lost = (host.get_name(), _written_name(handler)) in self._lost
+            if is_lost:
+                self._lost.remove((host.get_name(), _written_name(handler)))
+            if is_lost and not values.get("changed"):
+                handler.notify_host(host)
+            if is_lost or values.get("changed"):
                 self._note_pending(host.get_name(), handler)
+        if values.get("changed") and task.register:
+            names = [task.register] if isinstance(task.register, str) else task.register
+            for name in names:
+                _append(CHANGES_FILE, {"registered": str(name)})
+        _note_follow_up(host, task, has_run=True)
 
     def v2_runner_on_skipped(self, result: Any) -> None:
         """Record a task that was skipped."""
         host, task, _values = _parts(result)
         self._record(host, task, "skipped")
+        _note_follow_up(host, task, has_run=False)
 
     def v2_runner_item_on_failed(self, result: Any) -> None:
         """Note the host to which a failed item was delegated."""
@@ -120,8 +139,20 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
                 _append(HANDLERS_FILE, {"host": pending_host, "name": name, "is_pending": False})
 
 
+def _note_follow_up(host: Any, task: Any, has_run: bool) -> None:
+    """Record a task whose condition asks about a change."""
+    words = re.findall(r"[A-Za-z_]\w*", str(task.when))
+    if "changed" in words or "change" in words:
+        own = {"host": host.get_name(), "name": _written_name(task), "place": task.get_path() or ""}
+        _append(CHANGES_FILE, {**own, "variables": words, "has_run": has_run})
+
+
+def _path(name: str) -> Path:
+    return Path(__file__).parent.with_name(name)
+
+
 def _append(name: str, record: dict[str, Any]) -> None:
-    with Path(__file__).parent.with_name(name).open("a", encoding="utf-8", errors="replace") as file:
+    with _path(name).open("a", encoding="utf-8", errors="replace") as file:
         file.write(json.dumps(record, ensure_ascii=False) + "\n")
 
 

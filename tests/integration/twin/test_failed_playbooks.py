@@ -1,22 +1,17 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""When a twin's playbooks fail, `up` shows why a unit did not start, and remembers the lost handlers."""
+"""When a twin's playbooks fail, `up` shows why a unit did not start."""
 
 from __future__ import annotations
 
-import os
 import resource
-import signal
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.plugin_utils.twin import kernel_limits, unfinished
-from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.handlers import Handler
-from own_project import call, cluster, command
-from support import ROOT, wait_until
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin import kernel_limits
+from own_project import call, cluster
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
 LAB = Path("/var/lib/foundation-testbed/labs/halfway")
@@ -46,8 +41,6 @@ UNITS = {
     '[open("/dev/null") for _ in range(99)]\'',
     "correct": "ExecStart=/bin/sh -c 'echo all is well; exec sleep infinity'",
 }
-START_CORRECT = {"name": "Start it", "command": "systemctl start correct"}
-CONFIGURE = {"copy": {"dest": "/etc/correct.conf", "content": "1"}, "notify": "Start it"}
 
 
 @pytest.fixture(scope="module")
@@ -58,27 +51,17 @@ def project(tmp_path_factory):
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_text(text)
     write_play(folder, [{"copy": {"src": "units/", "dest": "/etc/systemd/system/"}}])
-    with cluster(folder, "halfway") as output:
-        assert unfinished.FRESH_START not in in_one_line(output)
-        assert unfinished.Unfinished.read(LAB) is None
+    with cluster(folder, "halfway"):
         yield folder
 
 
 def write_play(project, tasks):
-    play = {"hosts": "web1", "gather_facts": False, "tasks": tasks, "handlers": [START_CORRECT]}
+    play = {"hosts": "web1", "gather_facts": False, "tasks": tasks}
     (project / "site.yml").write_text(yaml.safe_dump([play]))
-
-
-def in_one_line(output):
-    return " ".join(output.split())
 
 
 def lines_about(unit, output):
     return [line for line in output.splitlines() if line.lstrip().startswith(f"{unit}.service: ")]
-
-
-def is_running(project):
-    return call(project, "ssh", "web1", "systemctl is-active correct || true").split()[-1] == "active"
 
 
 @pytest.fixture(scope="module")
@@ -128,51 +111,3 @@ def test_a_units_own_low_limit_is_not_blamed_on_this_machine(failed_up):
     output, _log = failed_up
     assert "Too many open files" in output
     assert not lines_about("modest", output)
-
-
-def test_a_repeated_up_names_the_handler_that_never_ran_and_a_reset_forgets_a_failed_try(project):
-    write_play(project, [CONFIGURE, {"fail": {}}])
-    assert "'Start it' on web1" in call(project, "up", status=2)
-    assert unfinished.Unfinished.read(LAB).handlers == [Handler(host="web1", name="Start it")]
-    call(project, "reset")
-    assert unfinished.Unfinished.read(LAB) is None
-
-    call(project, "up", status=2)
-    write_play(project, [CONFIGURE])
-    output = call(project, "up")
-    assert not is_running(project)
-    before, _play, after = in_one_line(output).partition("PLAY [web1]")
-    assert "'Start it' on web1" in before
-    assert "'Start it' on web1" in after
-    assert unfinished.Unfinished.read(LAB) is None
-
-
-def is_sleeping():
-    return "sleep 4712" in subprocess.check_output(["ps", "-eo", "args"], text=True).splitlines()
-
-
-def test_a_handler_that_runs_in_the_repeated_up_is_not_reported_as_lost(project):
-    write_play(project, [CONFIGURE | {"changed_when": True}, {"fail": {}}])
-    call(project, "up", status=2)
-    write_play(project, [CONFIGURE | {"changed_when": True}])
-    _before, _play, after = in_one_line(call(project, "up")).partition("PLAY [web1]")
-    assert is_running(project)
-    assert unfinished.FRESH_START not in after
-
-
-def test_an_interrupted_up_is_remembered(project):
-    write_play(project, [{"command": "sleep 4712", "delegate_to": "localhost"}])
-    with subprocess.Popen(
-        [sys.executable, "-m", command.__name__, "up"],
-        cwd=project,
-        env={**os.environ, "PYTHONPATH": str(ROOT / ".collections")},
-        stdin=subprocess.DEVNULL,
-        stdout=subprocess.DEVNULL,
-    ) as child:
-        try:
-            wait_until(is_sleeping, "the task on the controller", 600)
-        finally:
-            child.send_signal(signal.SIGINT)
-    assert unfinished.Unfinished.read(LAB).was_interrupted
-    write_play(project, [])
-    assert unfinished.FRESH_START in in_one_line(call(project, "up"))

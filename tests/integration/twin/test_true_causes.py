@@ -24,6 +24,8 @@ def site(tmp_path_factory):
     folder = write_site(tmp_path_factory.mktemp("site"))
     with cluster(folder, "site") as output:
         (folder / "up.log").write_text(output)
+        with (folder / SYSTEM).open("a") as system:
+            system.write("left_out: {guard: it never starts}\n")
         yield folder
 
 
@@ -73,4 +75,6 @@ def test_without_the_text_that_cell_is_inconclusive_after_one_run(site):
         summary = grid(site, "catalogue,crashed", 11)
     assert [cell.state for cell in summary.grid.cells if cell.column == "crashed"] == [CellState.INCONCLUSIVE]
     assert summary.totals.void[Doubt.CHANGED_ANSWERS] == 1
-    assert summary.failed_units == {"app1": ["guard"]}
+    assert [cell.state for cell in summary.grid.cells if cell.id.row.unit == "guard"] == [
+        CellState.NOT_CHECKED
+    ]

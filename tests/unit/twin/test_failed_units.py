@@ -13,14 +13,12 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.linux import failed_units
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin import kernel_limits, unit_logs
-from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.failed_units import memory_advice
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.failure import explain_failure
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.inherited_limits import limits_behind
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.playbooks import (
     FailedTask,
     PlaybookResult,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.running import Survey, Unit
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -131,7 +129,7 @@ def test_the_error_names_units_and_limits_but_quotes_no_log(provider, has_hints)
     reports = {"lb1": unit_logs.HostReport(ceilings=CEILINGS, units=units)}
     result = PlaybookResult(2, [FailedTask("lb1", "Start", "a.yml:1", "service", "hunter2")], [])
     lab = SimpleNamespace(cluster=SimpleNamespace(provider=provider), folder=Path("/site"), file="c.yml")
-    text = "\n".join(explain_failure(result, reports, None, lab, Path("log")))
+    text = "\n".join(explain_failure(result, reports, lab, Path("log")))
     assert "haproxy.service on lb1" in text
     assert "hunter2" not in text
     assert ("20,000" in text) == has_hints
@@ -150,13 +148,5 @@ def test_the_error_names_units_and_limits_but_quotes_no_log(provider, has_hints)
 def test_a_failed_download_names_the_authorities_that_only_this_machine_trusts(message, own, is_advised):
     result = PlaybookResult(2, [FailedTask("lb1", "Fetch", "a.yml:1", "apt", message)], [])
     lab = SimpleNamespace(cluster=SimpleNamespace(provider="container"), folder=Path("/site"), file="c.yml")
-    text = "\n".join(
-        explain_failure(result, {}, None, lab, Path("log"), own_authorities=list(map(Path, own)))
-    )
+    text = "\n".join(explain_failure(result, {}, lab, Path("log"), own_authorities=list(map(Path, own))))
     assert ("trusted_authorities: [/ca/company.crt]" in text) == is_advised
-
-
-@pytest.mark.parametrize(("state", "kills", "count"), [("failed", 3, 1), ("failed", 0, 0), ("active", 3, 0)])
-def test_more_memory_is_advised_if_a_host_with_a_failed_unit_has_run_out_of_it(state, kills, count):
-    survey = Survey(units=[Unit(name="core.service", state=state)], memory_kills=kills)
-    assert len(list(memory_advice({"lists": survey}, "cluster.yml"))) == count

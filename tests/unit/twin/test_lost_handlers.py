@@ -8,14 +8,18 @@ import json
 import os
 import shutil
 import subprocess
+import sys
 from pathlib import Path
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin import unfinished
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.playbooks import PlaybookResult
 from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible import task_events
 from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.handlers import (
+    Changes,
+    FollowUp,
     Handler,
     Handlers,
+    parse_changes,
     parse_handlers,
 )
 from hypothesis import given
@@ -50,25 +54,73 @@ FILES = {
 }
 RESTART = Handler(host="n1", name="Restart")
 RELOAD = Handler(host="n1", name="Reload")
+REPEATED = """
+- hosts: all
+  gather_facts: false
+  tasks:
+    - copy: {content: new, dest: "{{ inventory_hostname }}.conf"}
+      notify: [Restart, Other]
+      register: written
+    - {name: Migrate, debug: {}, when: written is changed}
+  handlers:
+    - {name: Restart, shell: "echo once >> {{ inventory_hostname }}.restarted"}
+    - {name: Other, debug: {}}
+"""
+MIGRATE = FollowUp(
+    host="n1", name="Migrate", place="a.yml:3", variables=("written", "changed"), has_run=False
+)
 
 
-def result(status, pending=(), succeeded=(), has_begun=True):
-    return PlaybookResult(status, [], [], has_begun, Handlers(pending, succeeded))
+def result(status, pending=(), succeeded=(), registered=(), follow_ups=()):
+    return PlaybookResult(
+        status, [], [], Handlers(pending, succeeded), changes=Changes(registered, follow_ups)
+    )
 
 
-def test_the_handlers_that_were_notified_and_did_not_succeed_are_named_without_secrets(tmp_path):
-    for name, text in (FILES | {"callbacks/events.py": Path(task_events.__file__).read_text()}).items():
-        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
-        (tmp_path / name).write_text(text)
-    done = subprocess.run(
-        [shutil.which("ansible-playbook"), "-i", "n1,n2", "-c", "local", "play.yml"],
-        cwd=tmp_path,
-        env={**os.environ, "ANSIBLE_CALLBACK_PLUGINS": str(tmp_path / "callbacks")},
+def after(*results):
+    tries = unfinished.Unfinished()
+    for each in results:
+        tries = unfinished.after_try(tries, each, "sum")
+    return tries
+
+
+def play(folder, files, *arguments):
+    for name, text in (files | {"callbacks/events.py": Path(task_events.__file__).read_text()}).items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(text)
+    return subprocess.run(
+        [shutil.which("ansible-playbook"), "-i", "n1,n2", "-c", "local", "play.yml", *arguments],
+        cwd=folder,
+        env={**os.environ, "ANSIBLE_CALLBACK_PLUGINS": str(folder / "callbacks")},
         stdin=subprocess.DEVNULL,
         capture_output=True,
         text=True,
         check=False,
     )
+
+
+def test_a_repeat_runs_a_lost_handler_once_on_its_host_and_reports_a_task_that_missed_the_change(tmp_path):
+    lost = {
+        task_events.LOST_HANDLERS_FILE: json.dumps([["n1", "Restart"]]),
+        "n1.conf": "new",
+        "n2.conf": "new",
+    }
+    done = play(tmp_path, {"play.yml": REPEATED} | lost, "-e", f"ansible_python_interpreter={sys.executable}")
+    assert done.returncode == 0, done.stdout
+    assert {path.name: path.read_text() for path in tmp_path.glob("*.restarted")} == {
+        "n1.restarted": "once\n"
+    }
+    assert parse_handlers((tmp_path / task_events.HANDLERS_FILE).read_text()) == Handlers([], [RESTART])
+    changes = parse_changes((tmp_path / task_events.CHANGES_FILE).read_text())
+    assert not changes.variables
+    assert {(task.host, task.has_run, "written" in task.variables) for task in changes.follow_ups} == {
+        ("n1", False, True),
+        ("n2", False, True),
+    }
+
+
+def test_the_handlers_that_were_notified_and_did_not_succeed_are_named_without_secrets(tmp_path):
+    done = play(tmp_path, FILES)
     assert "callback" not in done.stderr
     events = (tmp_path / task_events.HANDLERS_FILE).read_text()
     assert "hunter2" not in events
@@ -91,30 +143,28 @@ def test_a_handlers_last_event_counts_whatever_else_is_in_the_file(name, noise, 
     assert len(handlers.pending) + len(handlers.succeeded) == 1
 
 
-def test_a_first_try_that_passes_or_starts_no_task_leaves_nothing_undone():
-    assert unfinished.left_undone(None, result(0)) is None
-    assert unfinished.left_undone(None, result(4, has_begun=False)) is None
-    assert unfinished.left_undone(None, result(2)) == unfinished.Unfinished()
+def test_a_failed_try_is_continued_only_with_the_same_files_and_a_known_end():
+    tries = after(result(2, [RESTART]))
+    assert not tries.reason_to_start_over("sum")
+    assert tries.reason_to_start_over("other")
+    assert tries.model_copy(update={"was_interrupted": True}).reason_to_start_over("sum")
 
 
-def test_lost_handlers_add_up_over_failed_tries_until_they_run():
-    first = unfinished.left_undone(None, result(2, [RESTART]))
-    assert unfinished.left_undone(first, result(2, has_begun=False)) == first
-    second = unfinished.left_undone(first, result(2, [RELOAD, RESTART]))
-    assert second.handlers == [RESTART, RELOAD]
-    partly = unfinished.left_undone(second, result(0, succeeded=[RESTART]))
-    assert partly.handlers == [RELOAD]
-    assert "Reload" in unfinished.warning_after_success(partly)
-    fully = unfinished.left_undone(second, result(0, succeeded=[RESTART, RELOAD]))
-    assert not unfinished.warning_after_success(fully)
+def test_lost_handlers_add_up_over_failed_tries_and_a_pass_without_them_does_not_count():
+    failed = [result(2, [RESTART]), result(2, [RELOAD, RESTART])]
+    assert after(*failed).handlers == [RESTART, RELOAD]
+    assert after(*failed, result(0, succeeded=[RESTART])).reason_to_start_over("sum")
+    assert not after(*failed, result(0, succeeded=[RESTART, RELOAD])).lost
+    assert not after(result(0, [RESTART])).lost
 
 
-def test_an_interrupted_try_keeps_the_earlier_handlers_and_stays_in_doubt(tmp_path):
-    assert unfinished.Unfinished.read(tmp_path) is None
-    unfinished.remember(tmp_path, unfinished.if_interrupted(unfinished.Unfinished(handlers=[RESTART])))
-    earlier = unfinished.Unfinished.read(tmp_path)
-    assert earlier == unfinished.Unfinished(was_interrupted=True, handlers=[RESTART])
-    assert unfinished.warning_after_success(unfinished.left_undone(earlier, result(0, succeeded=[RESTART])))
+def test_a_skipped_task_is_lost_only_if_a_failed_try_had_its_change_and_did_not_reach_it():
+    skipping = result(0, follow_ups=[MIGRATE])
+    reached = [MIGRATE.model_copy(update={"has_run": True})]
+    assert after(result(2, registered=["written"]), skipping).lost
+    assert not after(result(2, registered=["written"], follow_ups=reached), skipping).lost
+    assert not after(result(2, registered=["other"]), skipping).lost
+    assert not after(result(0, registered=["written"], follow_ups=[MIGRATE])).lost
 
 
 def test_a_damaged_memory_counts_as_an_interrupted_try(tmp_path):

@@ -100,7 +100,7 @@ SOPS_TREE = {
 class OpenSeal(Seal):
     """Runs a command on this machine as it is."""
 
-    def run(self, command, folder, environment, show, must_stop=never):
+    def run(self, command, folder, environment, show, must_stop=never, watch=None):
         done = subprocess.run(
             command, cwd=folder, env=environment, input="", capture_output=True, text=True, check=False
         )
@@ -143,7 +143,7 @@ class Repository:
     def advice(self, twin):
         result = twin.run_playbooks(self.lines.append)
         assert result.status, "\n".join(self.lines)
-        return "\n".join(explain_failure(result, {}, None, twin.lab, Path("log")))
+        return "\n".join(explain_failure(result, {}, twin.lab, Path("log")))
 
     @property
     def keys(self):

@@ -102,7 +102,7 @@ def messages(lines):
 class OpenSeal(Seal):
     """Runs a command on this machine as it is."""
 
-    def run(self, command, folder, environment, show, must_stop=never):
+    def run(self, command, folder, environment, show, must_stop=never, watch=None):
         done = subprocess.run(
             command, cwd=folder, env=environment, input="", capture_output=True, text=True, check=False
         )
