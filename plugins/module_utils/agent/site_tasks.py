@@ -32,9 +32,11 @@ def wake_units(check: bool, units: list[str]) -> Answer:
     return {}
 
 
-def describe(check: bool, units: list[str], files: list[str], words: list[str]) -> Answer:
+def describe(
+    check: bool, units: list[str], files: list[str], words: list[str], troubled: list[str], began_s: float
+) -> Answer:
     """Report what may explain a failure on this host."""
-    return unit_facts.describe(units, files, words)
+    return unit_facts.describe(units, files, words, troubled, began_s)
 
 
 def after_boot(check: bool, units: list[str]) -> Answer:

@@ -3,7 +3,7 @@
 """What may explain a failure on this host: the settings of its units, and which files name an address.
 
 `plugin_utils/records/host_facts.py` describes the answer. Of the content of files, it has only the
-settings on restarts that packages ship.
+settings on restarts that packages ship, and what the hooks of logrotate do to the units.
 """
 
 from __future__ import annotations
@@ -16,6 +16,8 @@ from typing import Any
 
 from ..linux import engine_containers, service_units
 from ..linux.engine_containers import STARTERS, Container
+from .rotation_hooks import MAX_HOOKS, hooks_in, rotation_files
+from .start_lines import start_lines
 
 PROPERTIES = (
     "Id", "Restart", "RestartPreventExitStatus", "StartLimitBurst", "StartLimitIntervalUSec", "UnitFileState",
@@ -34,12 +36,20 @@ MAX_FILE_BYTES = 2**20
 MAX_RUN_FOLDERS = 500
 
 
-def describe(units: Sequence[str], files: Sequence[str], words: Sequence[str]) -> dict[str, Any]:
-    """Return the properties of some units, the folders in /run, and the `files` that have each word."""
+def describe(
+    units: Sequence[str], files: Sequence[str], words: Sequence[str], troubled: Sequence[str], began_s: float
+) -> dict[str, Any]:
+    """Return the properties of some units, the folders in /run, and the `files` that have each word.
+
+    The `troubled` units have logged errors since the run began, and get the lines of their start before that.
+    """
+    hooks = [hook for file in rotation_files() for hook in hooks_in(str(file), _text_of(file), units)]
     return {
         "units": {unit: _describe_unit(unit) for unit in units},
         "run_folders": sorted(path.name for path in Path("/run").iterdir())[:MAX_RUN_FOLDERS],
         "mentions": mentions(files, words),
+        "hooks": hooks[:MAX_HOOKS],
+        "start_lines": {unit: start_lines(unit, began_s) for unit in troubled},
     }
 
 

@@ -34,7 +34,7 @@ def explain_boot(lacks: Sequence[BootLack], run: Run, hosts: Hosts, origins: Seq
         return list(filter(None, (journal_line({}, node, line) for line in lines)))
 
     results = Results(run=run.name, scenario=plan.scenario.name, verdict="unknown")
-    facts = ask_for_facts(run, hosts, origins)
+    facts = ask_for_facts(run, hosts, origins, log_of, run.state.began_wall_ns)
     scene = Scene(plan, results, RunRecords(plan), SiteMap(), facts, origins, log_of, has_booted=True)
     inside = {*plan.hosts, *plan.checks.floating_addresses}
     for own in boot_facts.values():

@@ -40,7 +40,7 @@ def diagnoses_of(
     def log_of(node: str, unit: str) -> list[LogLine]:
         return list(logs.of_unit(node, unit))
 
-    facts = ask_for_facts(run, hosts, origins)
+    facts = ask_for_facts(run, hosts, origins, log_of, records.start_wall_ns or run.state.began_wall_ns)
     known_map = site_map or outcome.site.site_map or SiteMap()
     scene = Scene(records.plan, results, records, known_map, facts, origins, log_of)
     try:

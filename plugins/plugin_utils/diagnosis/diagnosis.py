@@ -41,6 +41,7 @@ class Topic(StrEnum):
     START_LIMIT = "systemd-gives-up"
     RUN_FOLDER = "a-folder-is-gone-after-a-boot"
     DEPENDENT = "a-dependent-stays-down"
+    JOB_OR_TASK = "a-job-or-a-task-breaks-a-service"
     ADDRESS_STAYS = "the-floating-address-does-not-move"
     BAD_TAKEOVER = "the-standby-takes-over-but-does-not-serve"
     TWO_HOLDERS = "two-hosts-hold-one-address"
@@ -102,7 +103,7 @@ class Diagnosis(BaseModel):
     """A few words; empty if the facts name no cause, so that `why` only says what was seen."""
     why: Lines = []
     log: str = ""
-    """The first error in the log of a unit that it is about."""
+    """The first error that a unit has logged about it."""
     where: Lines = []
     topic: Topic | None = None
     remedy: Remedy | None = None

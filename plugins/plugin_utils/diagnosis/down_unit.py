@@ -85,9 +85,9 @@ class DownUnit:
 
     @property
     def first_error(self) -> str:
-        """The first error that the unit has logged since the first fault, or the boot."""
-        first_s = min((fault.start_s for fault in self.scene.plan.faults), default=0.0)
-        return self.scene.first_error([(self.node, self.unit)], self.booted_s or first_s)
+        """The first new error that the unit has logged up to then, since the first fault or the boot."""
+        from_s = self.booted_s or self.scene.first_fault_s
+        return self.scene.first_error([(self.node, self.unit)], from_s, self.until_s)
 
     @property
     def as_unrestarted(self) -> Unrestarted:

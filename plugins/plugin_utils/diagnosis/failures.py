@@ -5,12 +5,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 
 from ...module_utils.words import counted
 from ..judge.evictions import eviction_hint
 from ..judge.holdings import overlaps
 from ..judge.outages import longest
 from ..judge.playbooks import fatal_tasks
+from ..judge.whole_site import new_differences
 from ..records.judgement import (
     LATE_RETURN,
     LOAD_FAILS,
@@ -27,6 +29,7 @@ from ..records.judgement import (
 from ..records.kind import Kind
 from ..records.outage import Outage
 from . import places
+from .culprits import blame_for_outage, blame_for_unit
 from .diagnosis import MAX_LINES, Diagnosis, Topic
 from .down_unit import DownUnit, end_words, never_came_back, stayed_down
 from .failed_requests import requests_in
@@ -67,8 +70,7 @@ def _of_failure(scene: Scene, kind: str, judgement: Judgement) -> Diagnosis | No
     if kind == LOST_WRITES:
         return _of_lost_writes(scene)
     if kind == NOT_WHOLE:
-        log = scene.first_error(scene.units_on(*judgement.nodes))
-        return Diagnosis(title=Kind(kind).title, why=[scene.shortened(judgement.summary)], log=log)
+        return _of_difference(scene, judgement)
     if kind == PLAYBOOK_FAILED:
         run = scene.records.playbooks.get(judgement.subject)
         tasks = fatal_tasks(run) if run else []
@@ -96,13 +98,20 @@ def _of_server(scene: Scene, kind: str, judgement: Judgement) -> Diagnosis | Non
         for down in candidates
         if down.node in judgement.nodes and (down.unit == judgement.subject or not names_its_unit)
     ]
-    if diagnosis := _in_systemd(units):
-        return diagnosis
+    in_systemd = _in_systemd(units)
     if not units and kind == SERVER_CRASHED:
         units = [DownUnit(scene, judgement.nodes[0], judgement.subject)]
     if not units:
         return None
+    seen = in_systemd or _as_seen(units[0], kind, judgement)
     down = units[0]
+    if kind == SERVER_CRASHED and judgement.at_s is not None:  # later exits did not cause this one
+        down = replace(down, until_s=judgement.at_s)
+    return blame_for_unit(down, seen) or seen
+
+
+def _as_seen(down: DownUnit, kind: str, judgement: Judgement) -> Diagnosis:
+    scene = down.scene
     why = [scene.shortened(judgement.summary)]
     if kind != SERVER_CRASHED and down.last_exit and not down.last_exit.asked:
         why.append(f"It had last ended in {end_words(down.last_exit)}.")
@@ -114,11 +123,29 @@ def _of_server(scene: Scene, kind: str, judgement: Judgement) -> Diagnosis | Non
     )
 
 
+def _of_difference(scene: Scene, judgement: Judgement) -> Diagnosis:
+    """Explain a unit that lacks a process, a port or a link. What other units log says nothing about it."""
+    seen = Diagnosis(title=Kind(NOT_WHOLE).title, why=[scene.shortened(judgement.summary)])
+    maps = scene.records.maps
+    for difference in new_differences(scene.plan, maps, maps.after) if maps and maps.after else ():
+        is_judged = difference.nodes == judgement.nodes and not difference.accepted_by(
+            scene.plan.site.accepted
+        )
+        if difference.nodes and is_judged:
+            down = DownUnit(scene, difference.nodes[0], difference.group.unit)
+            seen.log = down.first_error
+            seen.where = places.of_configuration(scene, down.node, down.unit)
+            return blame_for_unit(down, seen) or seen
+    return seen
+
+
 def _of_outage(scene: Scene, outages: Sequence[Outage]) -> Diagnosis | None:
     """Explain the longest of some outages. If it ended when a heal started a unit, that unit comes first."""
     outage = longest(outages)
     if outage is None:
         return None
+    if blamed := blame_for_outage(scene, outage):
+        return blamed
     diagnosis = diagnose_outage(scene, outage)
     if not outage.until_heal or outage.began_before:
         return diagnosis
@@ -134,6 +161,12 @@ def _of_late_return(scene: Scene, judgement: Judgement) -> Diagnosis:
     node = judgement.nodes[0]
     why = [scene.shortened(judgement.reason)]
     title = f"{scene.names(node)} serves again too late"
+    outage = _of_outage(scene, scene.results.outages)
+    if outage and outage.topic == Topic.JOB_OR_TASK:
+        return outage
+    last = [down for down in stayed_down(scene) if served and (down.node, down.unit) == (node, served.unit)]
+    if unit := _in_systemd(last):
+        return unit.model_copy(update={"why": [*unit.why[-1:], *why]})
     if slow_stop := diagnose_slow_stop(scene, node, why[0]):
         return slow_stop
     if served and served.unit:
@@ -142,14 +175,13 @@ def _of_late_return(scene: Scene, judgement: Judgement) -> Diagnosis:
             title=f"{name} comes back too late",
             cause=f"{name} comes back late",
             why=why,
-            log=scene.first_error([(node, served.unit)]),
+            log=scene.first_error([(node, served.unit)], served.from_s),
             where=places.of_settings(scene, node, served.unit),
         )
-    outage = _of_outage(scene, scene.results.outages)
     is_explained = outage and outage.topic != Topic.SINGLE_HOST
     if outage and is_explained:
         return outage.model_copy(update={"title": title, "why": [*why, *outage.why][:MAX_LINES]})
-    return Diagnosis(title=title, why=why, log=scene.first_error(scene.units_on(*scene.plan.logs.nodes)))
+    return Diagnosis(title=title, why=why, log=outage.log if outage else "")
 
 
 def _down_while_both_held(scene: Scene, judgement: Judgement) -> list[DownUnit]:
@@ -176,7 +208,7 @@ def _of_two_holders(scene: Scene, judgement: Judgement) -> Diagnosis:
     if not is_from_the_start and (unit := _in_systemd(_down_while_both_held(scene, judgement))):
         return unit.model_copy(update={"why": [*unit.why[-1:], seen]})
     why = [seen, "No fault was needed for that." if is_from_the_start else "No fault kept them apart then."]
-    return two_holders(scene, address, judgement.nodes, why)
+    return two_holders(scene, address, judgement.nodes, judgement.at_s or 0.0, why)
 
 
 def _of_lost_writes(scene: Scene) -> Diagnosis | None:

@@ -4,9 +4,10 @@
 
 from __future__ import annotations
 
+import math
 import re
 
-from ...module_utils.checks.http_request import REFUSED
+from ...module_utils.checks.http_request import REFUSED, is_wrong_answer
 from ...module_utils.load.schedule import NS
 from ..records.outage import Outage
 from ..records.plan_faults import PlannedFault
@@ -17,6 +18,8 @@ RECOVERY_S = 5.0
 """How long a failure may outlast its cause. Health checks need some seconds to take a host back."""
 RECOVERY_SHARE = 0.25
 """The same as a share of the cause's own length, as clients back off further in a long outage."""
+TAKES_EFFECT_S = 0.5
+"""A unit may still answer for so long after the planned start of its fault."""
 _STARTED = re.compile(r"Started\b")
 
 
@@ -43,6 +46,23 @@ def out_until_s(scene: Scene, fault: PlannedFault, outage: Outage) -> float:
         if entrances.intersection(scene.hit_units(fault, node) or scene.plan.logs.units_on(node)):
             ends_s.append(_refused_until_s(scene, outage))
     return max(ends_s, default=scene.window(fault)[1])
+
+
+def answering_again_s(scene: Scene, fault: PlannedFault, entrance: DownUnit) -> float:
+    """Return when a unit that the load calls first answered after a fault had taken it out, if only wrongly.
+
+    It was running then, whatever the plan or its log says. No other host may have got those requests.
+    """
+    is_aimed_at_it = scene.hit_units(fault, entrance.node) == [entrance.unit] and not fault.params.get(
+        "program"
+    )
+    if not ((is_aimed_at_it and fault.takes_down) or fault.kind.boots(fault.params)):
+        return math.inf  # such a fault lets it run, and may well cause its wrong answers
+    ended = entrance.last_exit
+    out_from_s = max(scene.window(fault)[0], ended.at_s if ended else 0.0) + TAKES_EFFECT_S
+    answers = (one for one in scene.records.operations if is_wrong_answer(one.error or ""))
+    later = (one for one in answers if one.intended_ns / NS >= out_from_s and one.complete_ns)
+    return min(((one.complete_ns or 0) / NS for one in later), default=math.inf)
 
 
 def _started_again_s(scene: Scene, fault: PlannedFault, node: str, outage: Outage) -> float:

@@ -9,7 +9,7 @@ request to the last hop that has failed.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ...module_utils.words import listed
 from ..judge.holdings import overlaps
@@ -19,9 +19,10 @@ from ..records.site_map import Flow
 from ..site_map.roles import is_in
 from . import places
 from .diagnosis import Diagnosis, Topic
+from .down_unit import DownUnit
 from .failed_requests import FailedRequests, requests_in
-from .lasting import explains, out_until_s
-from .request_path import FailedHop, behind_entrance, last_failed_hop
+from .lasting import answering_again_s, explains, out_until_s
+from .request_path import FailedHop, behind_entrance, last_failed_hop, log_period
 from .scene import Scene
 
 NEARLY_ALL = 0.9
@@ -66,6 +67,9 @@ def diagnose_outage(scene: Scene, outage: Outage) -> Diagnosis:
     fault = scene.plan.fault(outage.during[-1])
     node = scene.hit_node(fault)
     case = _Case(scene, outage, fault, node, requests, out_until_s(scene, fault, outage), hop)
+    for flow in _only_entrances(case):
+        entrance = DownUnit(scene, node, flow.callee.unit, outage.to_s)
+        case = replace(case, out_until_s=min(case.out_until_s, answering_again_s(scene, fault, entrance)))
     if diagnosis := _of_floating_address(case):
         return diagnosis
     if diagnosis := _of_balancer(case) or _of_single_host(case):
@@ -87,13 +91,13 @@ def _with_hop(scene: Scene, diagnosis: Diagnosis, hop: FailedHop | None) -> Diag
     return diagnosis.model_copy(update=update)
 
 
-def two_holders(scene: Scene, address: str, nodes: Sequence[str], why: list[str]) -> Diagnosis:
-    """Return the diagnosis that some nodes had one address at once."""
+def two_holders(scene: Scene, address: str, nodes: Sequence[str], from_s: float, why: list[str]) -> Diagnosis:
+    """Return the diagnosis that some nodes had one address at once, from some time on."""
     return Diagnosis(
         title=f"Two hosts have {address} at once",
         cause=f"two holders of {address}",
         why=why,
-        log=scene.first_error(scene.units_on(*nodes)),
+        log=scene.first_error(places.keepers_of(scene, address, *nodes), from_s - EDGE_S),
         where=places.of_address(scene, nodes[0], address),
         topic=Topic.TWO_HOLDERS,
     )
@@ -105,7 +109,7 @@ def _of_shared_address(scene: Scene, outage: Outage, seen: str) -> Diagnosis | N
     for address, old, new, period in overlaps(scene.results.holdings):
         if address in entrances and period.from_s <= outage.from_s + EDGE_S and explains(outage, period.to_s):
             both = f"After the fault had ended, {scene.names(old, new)} both had {address}."
-            return two_holders(scene, address, [old, new], [both, seen])
+            return two_holders(scene, address, [old, new], period.from_s, [both, seen])
     return None
 
 
@@ -150,16 +154,19 @@ def _after_relief(case: _Case, relief: str) -> Diagnosis:
     """Explain an outage that has outlasted its trigger, by the last hop that has failed."""
     scene = case.scene
     diagnosis = Diagnosis(title="The outage lasts longer than its trigger", why=[relief, case.requests.seen])
-    if case.failed_hop:
-        return _with_hop(scene, diagnosis, case.failed_hop)
-    diagnosis.why.append("No unit on the request path logged an error then.")
-    where = hit_configuration(scene, case.fault)  # a unit may run long before it serves
+    hop = case.failed_hop
+    if hop:
+        diagnosis = _with_hop(scene, diagnosis, hop)
+    else:
+        diagnosis.why.append("No unit on the request path logged an error then.")
+        diagnosis.where = hit_configuration(scene, case.fault)  # a unit may run long before it serves
     behind = behind_entrance(scene)
-    if case.requests.were_answered and behind:
-        names = listed([scene.label(hop.nodes[0], hop.unit) for hop in behind])
+    # An entrance that answers only reports the failure of what lies behind it.
+    if case.requests.were_answered and behind and (hop is None or hop.is_entrance):
+        names = listed([scene.label(one.nodes[0], one.unit) for one in behind])
         diagnosis.why.append(f"The requests got answers, and their next hop is {names}.")
-        where = [*places.of_configuration(scene, behind[0].nodes[0], behind[0].unit), *where]
-    diagnosis.where = places.first_few(where)
+        first = places.of_configuration(scene, behind[0].nodes[0], behind[0].unit)
+        diagnosis.where = places.first_few([*first, *diagnosis.where])
     return diagnosis
 
 
@@ -167,6 +174,16 @@ def _entrances_hit(case: _Case) -> list[Flow]:
     """Return the load's flows to a floating address that the hit node had when the fault came."""
     flows = (flow for flow in case.scene.site_map.flows if flow.is_load and flow.via)
     return [flow for flow in flows if _held(case, flow)]
+
+
+def _only_entrances(case: _Case) -> list[Flow]:
+    """Return the load's flows that only the hit node can have answered."""
+    flows = [flow for flow in case.scene.site_map.flows if flow.is_load]
+    if len({(flow.via or flow.callee.host, flow.callee.unit) for flow in flows}) > 1:
+        return []  # an answer may be that of another entrance
+    floating = [flow for flow in _entrances_hit(case) if not _successor(case, flow)]
+    fixed = [flow for flow in flows if not flow.via and flow.callee.host == case.node and case.hit_units]
+    return [*floating, *fixed]
 
 
 def _held(case: _Case, entrance: Flow) -> Holding | None:
@@ -204,7 +221,8 @@ def _without_takeover(case: _Case, held: Holding) -> Diagnosis | None:
     """Explain an outage in which the address has not moved; None if its holder served again much sooner."""
     scene = case.scene
     unserved_until_s = case.out_until_s
-    if held.to_s < case.outage.to_s:  # nothing answers until some host has the address again
+    # The last look at an address comes a moment before the last request.
+    if held.to_s + EDGE_S < case.outage.to_s:  # nothing answers until some host has the address again
         later = (one for one in scene.results.holdings if one.address == held.address)
         taken_s = min((one.from_s for one in later if one.to_s > held.to_s), default=case.outage.to_s)
         unserved_until_s = max(unserved_until_s, taken_s)
@@ -216,12 +234,18 @@ def _without_takeover(case: _Case, held: Holding) -> Diagnosis | None:
         title=f"No other host takes {held.address} over",
         cause=f"{held.address} does not move",
         why=[f"{what} {scene.during(case.fault)}, and no other host took it.", case.requests.seen],
-        log=scene.first_error(scene.units_on(held.node), scene.window(case.fault)[0])
-        if case.hit_units
-        else "",
+        log=_log_of_holder(case, held, case.hit_units) if case.hit_units else "",
         where=places.of_address(scene, held.node, held.address),
         topic=Topic.ADDRESS_STAYS,
     )
+
+
+def _log_of_holder(case: _Case, holding: Holding, units: Sequence[str]) -> str:
+    """Return what some units of a holder, or those that keep its address, have logged about the outage."""
+    scene = case.scene
+    suspects = [(holding.node, unit) for unit in units if scene.group(holding.node, unit)]
+    suspects += places.keepers_of(scene, holding.address, holding.node)
+    return scene.first_error(suspects, *log_period(scene, case.outage))
 
 
 def _of_takeover(case: _Case, entrance: Flow, successor: Holding) -> Diagnosis | None:
@@ -248,7 +272,7 @@ def _of_takeover(case: _Case, entrance: Flow, successor: Holding) -> Diagnosis |
         title=f"The standby takes {successor.address} over, but does not serve",
         cause=f"{successor.address} moves in vain",
         why=[f"{took}{_about_successor(case, entrance, successor)}.", case.requests.seen],
-        log=scene.first_error(scene.units_on(successor.node), start_s),
+        log=_log_of_holder(case, successor, [entrance.callee.unit]),
         where=where,
         topic=Topic.BAD_TAKEOVER,
     )

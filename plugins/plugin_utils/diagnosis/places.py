@@ -30,6 +30,11 @@ def writers_of(scene: Scene, node: str, paths: Iterable[str]) -> list[Origin]:
     return [origin for origin in _on(scene, node, "wrote") if _usual_path(origin.name) in files]
 
 
+def of_file(scene: Scene, node: str, path: str) -> list[str]:
+    """Return the last task that wrote a file, or else the file itself."""
+    return _lines(writers_of(scene, node, [path])[-1:]) or [f"{path} on {scene.names(node)}"]
+
+
 def of_start(scene: Scene, node: str, unit: str) -> list[str]:
     """Return the last task that enabled or disabled a unit, or else started it, or else installed it.
 
@@ -108,6 +113,16 @@ def of_address(scene: Scene, node: str, address: str) -> list[str]:
     called = {flow.callee.unit for flow in scene.site_map.flows if flow.grows}
     others = [unit for unit in scene.plan.logs.units_on(node) if unit not in called]
     return of_word(scene, node, [address], others)
+
+
+def keepers_of(scene: Scene, address: str, *nodes: str) -> list[tuple[str, str]]:
+    """Return the units of some nodes whose configuration has a floating address, each with its node."""
+    keepers = []
+    for node, unit in scene.units_on(*nodes):
+        files = scene.facts.get(node, HostFacts()).mentions.get(address, ())
+        if any(one.name in files and _configures(one, unit) for one in _on(scene, node, "wrote")):
+            keepers.append((node, unit))
+    return keepers
 
 
 def of_word(scene: Scene, node: str, words: Sequence[str], suspects: Sequence[str]) -> list[str]:

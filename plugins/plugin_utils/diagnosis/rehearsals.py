@@ -6,52 +6,29 @@ from __future__ import annotations
 
 from ...module_utils.words import counted
 from ..judge.outages import longest
-from ..records.judgement import LOAD_FAILS, LOST_WRITES, OUTAGE
+from ..records.judgement import LOAD_FAILS, LOST_WRITES
 from ..records.kind import Kind
-from ..records.rehearsal import Item, Rehearsal, Status
+from ..records.rehearsal import Rehearsal, Status
 from . import places
 from .diagnosis import Diagnosis
 from .failed_requests import requests_in
 from .scene import Scene
-
-EDGE_S = 0.5
 
 
 def diagnose_rehearsal(scene: Scene, rehearsal: Rehearsal, kind: str) -> Diagnosis | None:
     """Return the diagnosis of a failure that the rehearsal explains; None for any other."""
     for item in rehearsal.having(Status.FAILED):
         if item.kind == kind:
-            why = [scene.shortened(line) for line in (item.sentence, *item.why)]
-            title = scene.shortened(item.title)
+            # The item of a replacement is about the host itself.
+            about = item.name if Kind.read(kind).is_rehearsed else ""
+            why = [scene.shortened(line, about) for line in (item.sentence, *item.why)]
+            title = scene.shortened(item.title, about)
             return Diagnosis(title=title, cause=title, why=why, log=item.log, where=item.where)
     if kind == LOAD_FAILS and scene.plan.replacement:
         return _of_new_host(scene, rehearsal)
-    if kind in (OUTAGE, LOAD_FAILS):
-        return _of_outage(scene, rehearsal)
     if kind == LOST_WRITES or Kind.read(kind).is_of_check:
         return _of_restore(scene, rehearsal)
     return None
-
-
-def _of_outage(scene: Scene, rehearsal: Rehearsal) -> Diagnosis | None:
-    """Name the job that had started last when the requests began to fail."""
-    outage = longest(scene.results.outages)
-    if outage is None:
-        return None
-
-    def last_start_s(item: Item) -> float:
-        return max(
-            (from_s for from_s, _to_s in item.periods_s if from_s <= outage.from_s + EDGE_S), default=0.0
-        )
-
-    job = max(rehearsal.items, key=last_start_s, default=None)
-    if job is None or not last_start_s(job):
-        return None
-    title = f"The job {job.name} takes the site down"
-    why = [f"An outage of {outage.words} began while {job.name} ran on {scene.names(*job.hosts)}."]
-    if len(job.hosts) > 1 and max(to_s for _from_s, to_s in job.periods_s[:1]) > job.periods_s[1][0]:
-        why.append("These hosts start it at the same time.")
-    return Diagnosis(title=title, cause=title, why=why, where=job.where)
 
 
 def _of_new_host(scene: Scene, rehearsal: Rehearsal) -> Diagnosis | None:

@@ -9,10 +9,10 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from ..records.log_lines import LogLine
-from ..records.log_message import ERROR, template_of
+from ..records.log_message import ERROR
 from ..records.outage import Outage
 from ..records.site_map import End
-from .scene import Scene, is_trouble
+from .scene import Scene
 
 EARLY_S = 1.0
 """A unit may log an error so long before enough requests have failed for an outage."""
@@ -92,7 +92,9 @@ def last_failed_hop(scene: Scene, outage: Outage) -> FailedHop | None:
         lines = []
         for node in hop.nodes:
             if scene.group(node, hop.unit):  # only listed units have logs
-                lines += [(node, line) for line in _new_trouble(scene, node, hop.unit, outage)]
+                lines += [
+                    (node, line) for line in scene.new_trouble(node, hop.unit, *log_period(scene, outage))
+                ]
         if lines:
             node, first = min(lines, key=lambda pair: (pair[1].level != ERROR, pair[1].at_s))
             until_s = max(line.at_s for _node, line in lines)
@@ -100,14 +102,9 @@ def last_failed_hop(scene: Scene, outage: Outage) -> FailedHop | None:
     return None
 
 
-def _new_trouble(scene: Scene, node: str, unit: str, outage: Outage) -> list[LogLine]:
-    """Return a unit's errors and warnings in an outage, except for those that it logs anyway."""
-    trouble = [line for line in scene.log_of(node, unit) if is_trouble(line)]
-    first_fault_s = min((fault.start_s for fault in scene.plan.faults), default=0.0)
-    from_s = min(outage.from_s, max(outage.from_s - EARLY_S, first_fault_s))
-    usual = {template_of(line.text) for line in trouble if line.at_s < min(from_s, first_fault_s)}
-    during = (line for line in trouble if from_s <= line.at_s <= outage.to_s)
-    return [line for line in during if template_of(line.text) not in usual]
+def log_period(scene: Scene, outage: Outage) -> tuple[float, float]:
+    """Return the period in which a line of a log may be about an outage."""
+    return min(outage.from_s, max(outage.from_s - EARLY_S, scene.first_fault_s)), outage.to_s
 
 
 def behind_entrance(scene: Scene) -> list[Hop]:

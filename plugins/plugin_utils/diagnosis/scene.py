@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import math
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
@@ -15,8 +16,8 @@ from ...module_utils.services import PeerGroup, short_name
 from ...module_utils.words import listed
 from ..inputs.printable import printable
 from ..records.host_facts import HostFacts, UnitFacts
-from ..records.log_lines import LogLine
-from ..records.log_message import ERROR, WARNING
+from ..records.log_lines import LogLine, journal_line
+from ..records.log_message import ERROR, WARNING, template_of
 from ..records.origins import Origin
 from ..records.plan import Plan
 from ..records.plan_faults import PlannedFault
@@ -29,6 +30,7 @@ MAX_QUOTED = 240
 AT_ONCE_S = 0.5
 _SYSTEMDS_OWN = re.compile(r"\S+\.service: |(Failed to start|Start(ing|ed)|Stopp(ing|ed)) \S+\.service\b")
 _OF_A_TRACEBACK = re.compile(r'Traceback |File "|raise |except ')
+LogOf = Callable[[str, str], Iterable[LogLine]]
 
 
 @dataclass(frozen=True)
@@ -45,7 +47,7 @@ class Scene:
     site_map: SiteMap
     facts: Mapping[str, HostFacts]
     origins: Sequence[Origin]
-    log_of: Callable[[str, str], Iterable[LogLine]]
+    log_of: LogOf
     has_booted: bool = False
     """Whether all hosts have just booted, and the plan has not run."""
 
@@ -57,10 +59,15 @@ class Scene:
         """Return the short names of some hosts."""
         return listed([self._short_names.get(node, node) for node in nodes])
 
-    def shortened(self, sentence: str) -> str:
-        """Return a sentence of the judge with the hosts' short names."""
-        for name in sorted(self._short_names, key=len, reverse=True):
-            sentence = sentence.replace(name, self._short_names[name])
+    def shortened(self, sentence: str, about: str = "") -> str:
+        """Return a sentence of the judge with the hosts' short names.
+
+        A name stays whole inside a longer one, a path or a URL. It also does if the thing that the sentence
+        is `about` has it, such as a certificate that is named like its host.
+        """
+        for name, short in self._short_names.items():
+            if name not in about:
+                sentence = re.sub(rf"(?<![\w./@-]){re.escape(name)}(?![\w/-]|\.\w)", short, sentence)
         return sentence
 
     def group(self, node: str, unit: str) -> PeerGroup | None:
@@ -110,16 +117,34 @@ class Scene:
             return f"after {units} on {self.names(node)} was killed"
         return "during the fault" if is_lasting else "after the fault"
 
-    def first_error(self, units: Iterable[tuple[str, str]], from_s: float = 0.0) -> str:
-        """Return the first error that any of some units has logged, by node and unit; else a warning.
+    @property
+    def first_fault_s(self) -> float:
+        """When the first fault began; 0 in a run without one."""
+        return min((fault.start_s for fault in self.plan.faults), default=0.0)
+
+    def new_trouble(self, node: str, unit: str, from_s: float, to_s: float = math.inf) -> list[LogLine]:
+        """Return a unit's errors and warnings in a period, except for those that it also logs when healthy.
+
+        It was healthy before the first fault, and after its last start before the run.
+        """
+        trouble = [line for line in self.log_of(node, unit) if is_trouble(line)]
+        healthy_until_s = -math.inf if self.has_booted else min(from_s, self.first_fault_s)
+        at_start = self.facts.get(node, HostFacts()).start_lines.get(unit, ())
+        usual = [line for line in trouble if line.at_s < healthy_until_s]
+        usual += filter(None, (journal_line({}, node, text) for text in at_start))
+        templates = {template_of(line.text) for line in usual}
+        during = (line for line in trouble if from_s <= line.at_s <= to_s)
+        return [line for line in during if template_of(line.text) not in templates]
+
+    def first_error(self, units: Iterable[tuple[str, str]], from_s: float, to_s: float = math.inf) -> str:
+        """Return the first new error of some units in a failure's period, by node and unit; else a warning.
 
         The unit's next line comes with it if that follows at once, as it often says what the unit did then.
         """
         lines = [
             (line.level != ERROR, line.at_s, node, unit, line.text)
             for node, unit in units
-            for line in self.log_of(node, unit)
-            if line.at_s >= from_s and is_trouble(line)
+            for line in self.new_trouble(node, unit, from_s, to_s)
         ]
         if not lines:
             return ""

@@ -10,6 +10,7 @@ from typing import TypeVar
 
 from pydantic import BaseModel, ValidationError
 
+from ..diagnosis.scene import LogOf, is_trouble
 from ..records.host_facts import MAX_NAMES, BootFacts, HostFacts
 from ..records.origins import Origin
 from .answers import Answer, problem_of
@@ -20,8 +21,10 @@ ANSWER_S = 30.0
 Facts = TypeVar("Facts", bound=BaseModel)
 
 
-def ask_for_facts(run: Run, hosts: Hosts, origins: Sequence[Origin]) -> dict[str, HostFacts]:
-    """Return the facts of each node that answers."""
+def ask_for_facts(
+    run: Run, hosts: Hosts, origins: Sequence[Origin], log_of: LogOf, began_wall_ns: int
+) -> dict[str, HostFacts]:
+    """Return the facts of each node that answers. `log_of` has its lines since the site was last healthy."""
     plan = run.plan
     words = list(plan.checks.floating_addresses)
     for node in plan.nodes:
@@ -29,7 +32,14 @@ def ask_for_facts(run: Run, hosts: Hosts, origins: Sequence[Origin]) -> dict[str
 
     def ask(_run: Run, host: Host) -> Answer:
         files = dict.fromkeys(one.name for one in origins if one.host == host.name and one.verb == "wrote")
-        question = {"units": plan.logs.units_on(host.name), "files": list(files)[:MAX_NAMES], "words": words}
+        units = plan.logs.units_on(host.name)
+        question = {
+            "units": units,
+            "files": list(files)[:MAX_NAMES],
+            "words": words,
+            "troubled": [unit for unit in units if any(map(is_trouble, log_of(host.name, unit)))],
+            "began_s": began_wall_ns / 1e9,
+        }
         return host.ask("describe", question, ANSWER_S)
 
     return _valid_facts(hosts.each(ask, run, plan.logs.nodes), HostFacts)

@@ -12,6 +12,7 @@ from .site_map import Text
 
 MAX_NAMES = 1000
 Names = Annotated[list[Text], Field(max_length=MAX_NAMES)]
+Journal = Annotated[list[str], Field(max_length=MAX_NAMES)]
 Words = Annotated[Names, BeforeValidator(lambda given: given.split() if isinstance(given, str) else given)]
 
 
@@ -51,16 +52,28 @@ class ContainerFacts(BaseModel):
     starter: UnitFacts = Field(default_factory=UnitFacts)
 
 
+class Hook(BaseModel):
+    """A script in a `file` of logrotate, such as `postrotate`, and the listed `units` that it names."""
+
+    file: Text
+    keyword: Text
+    signal: Text = ""
+    units: Names = []
+
+
 class HostFacts(BaseModel):
     """The listed units of a host, the names in its /run, and which of the playbooks' files have each word."""
 
     units: dict[Text, UnitFacts] = {}
     run_folders: Names = []
     mentions: dict[Text, Names] = {}
+    hooks: Annotated[list[Hook], Field(max_length=MAX_NAMES)] = []
+    start_lines: dict[Text, Journal] = {}
+    """What some units logged at their last start before the run, after which the site was healthy."""
 
 
 class BootFacts(BaseModel):
     """The journals of a host's listed units since its boot, and the names and addresses that it knows."""
 
-    journals: dict[Text, Annotated[list[str], Field(max_length=MAX_NAMES)]] = {}
+    journals: dict[Text, Journal] = {}
     names: Names = []

@@ -48,6 +48,16 @@ class Item(BaseModel):
     """When it ran."""
 
 
+class RanJob(BaseModel):
+    """When a scheduled job ran on one host, and which tasks are behind it."""
+
+    name: Sentence
+    host: str
+    from_s: FiniteFloat
+    to_s: FiniteFloat
+    where: Sentences = []
+
+
 class Rehearsal(BaseModel):
     """The rehearsal of one fault. It has no `to_s` if the controller has died meanwhile."""
 
@@ -57,6 +67,8 @@ class Rehearsal(BaseModel):
     problem: Sentence = ""
     """Why it has not been carried out."""
     items: Annotated[list[Item], Field(max_length=MAX_ITEMS)] = []
+    jobs: Annotated[list[RanJob], Field(max_length=MAX_ITEMS)] = []
+    """Each run of a job, also in a renewal of certificates. They explain what has failed meanwhile."""
     words: Sentence = ""
     """Its result for a cell of the grid, such as `7 ran, 1 not checked`."""
     replaced_s: FiniteFloat | None = None

@@ -53,13 +53,13 @@ def of_balancer(holdings, outage=UNTIL_HEAL, unit="haproxy", **keys):
 
 
 def test_an_address_that_stays_leads_to_the_files_that_name_it():
-    found = of_balancer([holding("lb1")])
+    found = of_balancer([holding("lb1")], error=TIMEOUT)
     assert found.why == [
         f"lb1 kept {FLOATING} while haproxy on lb1 was paused, and no other host took it.",
-        "All requests failed for at least 10.0 s (status 503).",
+        f"All requests failed for at least 10.0 s ({TIMEOUT}).",
     ]
     assert [line.split()[2] for line in found.where] == ["/etc/keepalived/a.conf,", "/opt/switch,"]
-    assert f"lb1 lost {FLOATING}" in of_balancer([holding("lb1", to_s=4)]).why[0]
+    assert f"lb1 lost {FLOATING}" in of_balancer([holding("lb1", to_s=4)], error=TIMEOUT).why[0]
 
 
 def test_an_address_is_not_blamed_if_the_fault_hit_no_entrance_or_it_moved_in_time():
@@ -164,13 +164,14 @@ def after_kill(unit, node, started_s, outage=LONG, journals=None, **keys):
 
 def test_an_address_that_stays_is_the_cause_only_while_its_holder_does_not_serve():
     stays = {"holdings": [holding("lb1")]}
-    assert after_kill("haproxy", "lb1", 19, **stays).topic == Topic.ADDRESS_STAYS
+    assert after_kill("haproxy", "lb1", 19, error=TIMEOUT, **stays).topic == Topic.ADDRESS_STAYS
     assert after_kill("haproxy", "lb1", 4.5, error="Connection refused", **stays).topic == Topic.ADDRESS_STAYS
-    assert after_kill("haproxy", "lb1", 4.5, holdings=[holding("lb1", to_s=3)]).topic == Topic.ADDRESS_STAYS
-    found = after_kill("haproxy", "lb1", 4.5, **stays)
+    lost = {"holdings": [holding("lb1", to_s=3)], "error": TIMEOUT}
+    assert after_kill("haproxy", "lb1", 4.5, **lost).topic == Topic.ADDRESS_STAYS
+    found = after_kill("haproxy", "lb1", 2.4, **stays)
     assert (found.cause, found.topic) == ("", None)
     assert found.why == [
-        "haproxy on lb1 was running after 2.5 s.",
+        "haproxy on lb1 was running after 0.4 s.",
         "All requests failed for at least 18.0 s (status 503).",
         "No unit on the request path logged an error then.",
         "The requests got answers, and their next hop is nginx.",
@@ -180,11 +181,13 @@ def test_an_address_that_stays_is_the_cause_only_while_its_holder_does_not_serve
 
 def test_the_last_hop_that_has_failed_is_quoted_also_on_a_standby():
     journals = {"lb2/haproxy": [(5, "[ALERT] no server")], "lb1/keepalived": [(3, "ERROR: off the path")]}
-    found = after_kill("haproxy", "lb1", 4.5, journals=journals)
+    found = after_kill("haproxy", "lb1", 4.5, journals=journals, error=TIMEOUT)
     assert (found.log, found.where) == (
         "haproxy on lb2: [ALERT] no server",
         ["lb.yml:3 wrote /etc/haproxy/a.cfg"],
     )
+    answered = after_kill("haproxy", "lb1", 4.5, journals=journals)
+    assert (answered.log, answered.where[0].split()[0]) == (found.log, "web.yml:2")
     journals["web2/nginx"] = [(6, "[error] upstream timed out")]
     assert after_kill("haproxy", "lb1", 4.5, journals=journals).log.startswith("nginx on web2: ")
     journals["cache1/redis"] = [(7, "ERROR: read only")]
@@ -302,3 +305,25 @@ def test_a_hop_comes_before_its_callers_unless_it_calls_them_too(calls):
     for place, hop in enumerate(order):
         for later in set(order[place:]).intersection(reached_from(hop, calls)):
             assert hop in reached_from(later, calls)
+
+
+def test_a_holder_has_not_lost_its_address_because_the_last_look_at_it_came_before_the_last_request():
+    found = after_kill("haproxy", "lb1", 4.5, holdings=[holding("lb1", to_s=19.975)], error=TIMEOUT)
+    assert (found.cause, found.why[0]) == ("", "haproxy on lb1 was running after 2.5 s.")
+
+
+@pytest.mark.parametrize(
+    "fault", [{**CRASH, "hold": True}, pause("", ""), {**CRASH, "action": "stop"}, REBOOT]
+)
+def test_a_balancer_that_answers_is_running_whatever_its_fault_was_to_do(fault):
+    fault = fault | {"nodes": ["lb1"]} | ({"unit": "haproxy"} if "unit" in fault else {})
+    keys = {"outages": [LONG if fault["type"] == "power" else UNTIL_HEAL], "holdings": [holding("lb1")]}
+    assert diagnosis_of(fault, "outage", error=TIMEOUT, **keys).topic == Topic.ADDRESS_STAYS
+    found = diagnosis_of(fault, "outage", error="status 503", **keys)
+    assert (found.cause, found.topic, found.where[0].split()[0]) == ("", None, "web.yml:2")
+
+
+def test_a_balancer_that_answers_but_is_cut_from_its_peers_should_still_give_its_address_up():
+    cut = {"type": "partition", "shape": "alone", "nodes": ["lb1"]}
+    found = diagnosis_of(cut, "outage", outages=[UNTIL_HEAL], holdings=[holding("lb1")], error="status 503")
+    assert found.topic == Topic.ADDRESS_STAYS

@@ -44,6 +44,8 @@ class JobRunner:
     def __init__(self, rehearsing: Rehearsing, outside: OutsideCalls, origins: Sequence[Origin]):
         self.rehearsing = rehearsing
         self.origins = origins
+        self.scheduled_runs: list[JobRun] = []
+        """The runs of the site's own jobs so far, without the user's commands."""
         self._outside = outside
         self._busy: list[tuple[float, float]] = []
         self._watched_calls: set[tuple[str, str]] = set()
@@ -94,6 +96,7 @@ class JobRunner:
                 self.pause(min(IDLE_WATCH_S, max(self.left_s, 0.0)))
                 self._watched_calls |= self._attribute_calls(own)
             runs += own
+            self.scheduled_runs += [run for run in own if run.job.files and not run.blocker]
         return runs
 
     def _attribute_calls(self, runs: Sequence[JobRun]) -> set[tuple[str, str]]:

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from ....module_utils.words import listed
 from ...records.kind import Kind, Source
 from ...records.origins import Origin
-from ...records.rehearsal import Item, Status
+from ...records.rehearsal import Item, RanJob, Status
 from .site_jobs import JobRun, places_of
 
 NOT_STARTED = (126, 127)
@@ -83,6 +83,14 @@ def why_not_checked(tries: Sequence[JobRun]) -> str:
     if last.has_failed and (lack := _OF_A_MACHINE.search(last.output)):
         return f"it seems to need what a container lacks ({lack[0][:80]})"
     return ""
+
+
+def ran_job(run: JobRun, origins: Sequence[Origin]) -> RanJob:
+    """Return when a job has run, for the diagnosis of what has failed meanwhile."""
+    job = run.job
+    return RanJob(
+        name=job.name, host=job.host, from_s=run.from_s, to_s=run.to_s, where=places_of(job, origins)
+    )
 
 
 def job_words(items: Sequence[Item]) -> str:

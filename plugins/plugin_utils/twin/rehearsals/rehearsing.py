@@ -13,7 +13,7 @@ from ...records.plan_faults import PlannedRehearsal
 from ...records.rehearsal import MAX_ITEMS, Item, Rehearsal
 from ..standing_in import StandingIn
 from .job_runner import JobRunner, Stopped
-from .job_verdicts import job_items, job_words
+from .job_verdicts import job_items, job_words, ran_job
 from .outside_calls import watching_outside
 from .renewal_verdicts import renewal_words
 from .renewing import Renewing
@@ -36,6 +36,7 @@ def rehearse(rehearsing: Rehearsing, standing_in: StandingIn) -> None:
             runner = JobRunner(rehearsing, outside, read_origins(standing_in.paths.home))
             runner.pause(IDLE_S)
             _carry_out(planned, runner, standing_in, record)
+            record.jobs = [ran_job(run, runner.origins) for run in runner.scheduled_runs[:MAX_ITEMS]]
     except (Stopped, LabError, OSError) as error:
         record.problem = printable(error, 400)
     del record.items[MAX_ITEMS:]
