@@ -93,14 +93,6 @@ def _stretch_to_outlast(needed_ms: float, cell: GridCell, space: Space) -> int:
     return min(stretch for stretch, for_ms in shortest_ms.items() if for_ms >= enough_ms)
 
 
-def with_longer_crash(plan: FaultPlan) -> FaultPlan:
-    """Return a plan with one crash, in which a slow restart has more time."""
-    (crash,) = plan.faults
-    for_ms = max(min(CRASH_FACTOR * crash.for_ms, LONGEST_FAULT_MS), crash.for_ms)
-    duration_ms = plan.duration_ms + for_ms - crash.for_ms
-    return plan._replace(faults=(crash._replace(for_ms=for_ms),), duration_ms=duration_ms)
-
-
 def is_one_crash(plan: FaultPlan, space: Space) -> bool:
     """Return whether a plan has only one fault, which is a crash."""
     names = [fault.variant for fault in plan.faults]
