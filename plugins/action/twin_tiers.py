@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible.utils.display import Display
@@ -21,11 +21,19 @@ from ..plugin_utils.twin import units_key
 from ..plugin_utils.twin.absent_hosts import AbsentHosts
 from ..plugin_utils.twin.call_watch import watching_calls, with_stored_calls
 from ..plugin_utils.twin.inputs import stored
-from ..plugin_utils.twin.load_proposal import load_lines
-from ..plugin_utils.twin.load_search import find_loads
-from ..plugin_utils.twin.open_line import OPEN_LOAD, OPEN_UNITS, has_line, replace_content, with_lines
+from ..plugin_utils.twin.load_search import LoadSearch
+from ..plugin_utils.twin.open_line import (
+    OPEN_LOAD,
+    OPEN_STORES,
+    OPEN_UNITS,
+    has_line,
+    replace_content,
+    with_lines,
+)
+from ..plugin_utils.twin.playbooks import running_twin
 from ..plugin_utils.twin.running import Survey, short_unit, survey_hosts, wake_units
 from ..plugin_utils.twin.standing_in import standing_in_of
+from ..plugin_utils.twin.store_search import SiteVariables
 from ..plugin_utils.twin.tier_proposal import (
     propose_managed,
     propose_single_points,
@@ -99,31 +107,50 @@ class ActionModule(TwinAction):
     def _propose_load(
         self, system: str, units: Mapping[str, list[str]], surveys: Mapping[str, Survey], ordered: list[str]
     ) -> bool:
-        """Write a load into a system's file if that still asks for one; returns whether it has changed."""
+        """Write the loads into a system's file that this still asks for; returns whether it has changed."""
         file = all_systems()[system] / "system.yml"
         own = loaded_cluster().systems[short_name(system)]
-        if own.has_load or own.workloads or not has_line(file.read_bytes(), OPEN_LOAD):
+        content = file.read_bytes()
+        wants_load = not own.has_load and has_line(content, OPEN_LOAD)
+        wants_stores = "loads" not in own.model_fields_set and has_line(content, OPEN_STORES)
+        if own.workloads or own.antithesis or not (wants_load or wants_stores):
             return False
         cluster = loaded_cluster().view(self.variables)
+        inputs = stored(self.original.secrets)
+        variables = SiteVariables(self.lab, inputs, self._look_up) if inputs else None
+        proposed = {}
         with connected(self, self.variables, [*cluster.nodes, *cluster.observers]) as hosts:
             full_names = {host: list(map(full_unit_name, names)) for host, names in units.items()}
             wake_units([hosts.by_name[host] for host in units], surveys, full_names)
-            loads = find_loads(short_name(system), cluster, hosts, full_names, ordered)
+            search = LoadSearch(short_name(system), cluster, hosts, full_names, ordered, variables)
+            if wants_load and (lines := search.load_lines()):
+                proposed[OPEN_LOAD] = lines
+            if wants_stores and (proposed or not wants_load):
+                proposed[OPEN_STORES] = search.store_lines(own.load.store_kinds if own.load else ())
         name = os.path.relpath(file)
-        if not loads:
+        if not proposed:
             Display().display(
                 f"load      No port has a start page, a store or a greeting. Write a load into {name}."
             )
             return False
-        lines = load_lines(loads)
-        shown = "".join(f"\n            {line}" for line in lines)
+        shown = "".join(f"\n            {line}" for lines in proposed.values() for line in lines)
+        content = file.read_bytes()
+        for open_line, lines in proposed.items():
+            content = with_lines(content, open_line, lines)
         try:
-            replace_content(file, with_lines(file.read_bytes(), OPEN_LOAD, lines))
+            replace_content(file, content)
         except OSError as error:
-            Display().display(f"load      {name} cannot be changed ({error.strerror}). Give it this:{shown}")
+            if shown:
+                Display().display(
+                    f"load      {name} cannot be changed ({error.strerror}). Give it this:{shown}"
+                )
             return False
-        Display().display(f"load      {name} now has what the running site suggests:{shown}")
+        if shown:
+            Display().display(f"load      {name} now has what the running site suggests:{shown}")
         return True
+
+    def _look_up(self, names: Sequence[str]) -> dict[str, str]:
+        return running_twin(self.lab, self.variables).look_up(names)
 
     def _fill_in(
         self, system: str, services: Mapping[str, list[str]], surveys: Mapping[str, Survey]

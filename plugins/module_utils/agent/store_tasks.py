@@ -8,7 +8,7 @@ from typing import Any
 
 from ..load.hidden_parts import with_hidden_parts
 from ..paths import run_dir
-from ..stores import places, reading_back
+from ..stores import places, reading_back, surveying
 from ..stores.connection import MissingDriver, Store, error_words
 from .lock import require_unlocked
 
@@ -24,6 +24,14 @@ def create_place(check: bool, store: Store, places_of_run: list[str]) -> dict[st
     if not error:
         places.remove_earlier(store, places_of_run)
     return {"changed": True, "error": error}
+
+
+def survey_store(
+    check: bool, store: Store, logins: list[dict[str, str]], values: dict[str, str]
+) -> dict[str, Any]:
+    """Return which of some logins may write to a store of a twin, and the settings of its servers."""
+    require_unlocked()
+    return surveying.survey(store, logins, values)
 
 
 def read_back(check: bool, run: str, store: Store, generators: list[str], wait_s: float) -> dict[str, Any]:

@@ -49,7 +49,8 @@ from .recover import ledger_of, read_program
 from .served_certificates import served_certificates
 from .site_tasks import addresses, after_boot, describe, look, start_site, survey, try_load, wake_units
 from .states import holds
-from .store_tasks import ask_server, create_place, read_back, remove_places
+from .store_accounts import store_accounts
+from .store_tasks import ask_server, create_place, read_back, remove_places, survey_store
 from .unit import start_unit
 
 Answer = dict[str, Any]
@@ -418,6 +419,8 @@ OF_A_TWIN = (
     try_load,
     look,
     probe_ports,
+    store_accounts,
+    survey_store,
     sample_pages,
     served_names,
 )

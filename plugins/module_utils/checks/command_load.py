@@ -342,5 +342,7 @@ class CommandLoad:
                 self._sent_elsewhere_s.setdefault(address, []).append(now_s)
 
     def _progress(self) -> None:
+        if self._load.get("only_data"):  # the controller reads from the progress whether the site serves
+            return
         progress = self._tally.progress(self._clock.now_s(), self._phase)
         write_json(self._folder / f"progress.{self._load['generator']}.json", progress)

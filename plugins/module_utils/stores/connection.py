@@ -177,6 +177,13 @@ class StoreConnection(ABC):
         """
         return 0
 
+    @abstractmethod
+    def settings(self) -> dict[str, str]:
+        """Return the settings that decide what the server may lose, as far as the user may see them.
+
+        `identity` is the same for all connections that write to the same data.
+        """
+
     def describe_eviction(self) -> str:
         """Return a clause on the values that the server has removed to free memory; empty if it has not."""
         return ""

@@ -37,10 +37,11 @@ def requests_in(scene: Scene, outage: Outage, of_whole_load: bool = False) -> Fa
         title = next(part.name for part in parts if part.clients[0].name in clients)
         clients = [part.clients[0].name for part in parts if part.name == title]
     slow = f"took over {scene.plan.outage.slow_s:g} s"
+    of_data = {part.generator for part in scene.plan.load if part.only_data}
     problems = Counter[str]()
     due = 0
     for operation in scene.records.operations:
-        is_of_load = not outage.load or operation.client in clients
+        is_of_load = operation.client in clients if outage.load else operation.generator not in of_data
         if not (is_of_load and outage.from_s <= operation.intended_ns / NS <= outage.to_s):
             continue
         due += 1

@@ -31,6 +31,8 @@ RETURNED = {
         "received", "sent", "forwarded", "local_calls", "announced", "port_range",
     ),
     "probe_ports": ("probes",),
+    "store_accounts": ("accounts", "queue_types"),
+    "survey_store": ("login", "servers"),
     "sample_pages": ("pages", "of_others", "error_page"),
     "served_names": ("names",),
     "list_jobs": ("jobs",),

@@ -43,7 +43,7 @@ def allowed_outage_s(plan: Plan) -> float | None:
 
     A host may still boot after its fault, and a check or a history may show more in the rest of the load.
     """
-    has_only_urls = bool(plan.load) and all(part.request for part in plan.load)
+    has_only_urls = bool(plan.load) and all(part.request for part in plan.users_load)
     if not (plan.faults and has_only_urls) or plan.has_checks or plan.outage.failing >= CLEARLY_FAILING:
         return None
     if plan.checks.verify.paths or any(fault.power or fault.is_of_controller for fault in plan.faults):

@@ -97,6 +97,7 @@ class _Watcher:
         return under_load(self._maps.before, flows, rate * seconds, seconds)
 
     def finish(self) -> None:
-        if self._calm and self._run.state.watches == "map":
+        has_only_users = self._run.plan.users_load == self._run.plan.load
+        if self._calm and self._run.state.watches == "map" and has_only_users:
             self._maps.loaded = self._with_load(self._calm, self._calm_s)
             self._maps.write(self._run.folder)

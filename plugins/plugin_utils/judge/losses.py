@@ -64,18 +64,28 @@ class JudgedLosses:
 
 
 def judge_losses(
-    lost: Iterable[Write], evidence: RunEvidence, load: str = "", check: str = "", may_allow: bool = True
+    lost: Iterable[Write],
+    evidence: RunEvidence,
+    load: str = "",
+    check: str = "",
+    may_allow: bool = True,
+    own_longest_s: float | None = None,
 ) -> JudgedLosses:
-    """Join the lost writes of one store or check into losses, and decide whether the plan allows them."""
+    """Join the lost writes of one store or check into losses, and decide whether the plan allows them.
+
+    A store's `own_longest_s` replaces the plan's limit. Its backup may lack as much: a cache needs none.
+    """
     plan = evidence.plan
-    longest_s = plan.checks.longest_loss_s if may_allow else 0.0
+    allowed_s = plan.checks.longest_loss_s if own_longest_s is None else own_longest_s
+    longest_s = allowed_s if may_allow else 0.0
     fault_starts_s = []
     if longest_s:  # otherwise the failure stands, even if the records of the faults are damaged
         applied = (fault for fault in evidence.faults if fault.applied_s is not None)
         fault_starts_s = [fault.window(plan.fault(fault.id))[0] for fault in applied]
     rehearsal = evidence.records.rehearsal
     if rehearsal and rehearsal.unsaved_s and may_allow:
-        return _after_a_restore(list(lost), rehearsal.unsaved_s, load, check)
+        backup_s, restored_s = rehearsal.unsaved_s
+        return _after_a_restore(list(lost), (backup_s - (own_longest_s or 0.0), restored_s), load, check)
     losses = as_losses(lost, load, check)
     failing = unexplained(losses, longest_s, fault_starts_s)
     for loss in losses:

@@ -53,7 +53,7 @@ def find_outages(plan: Plan, columns: Columns, faults: Sequence[JudgedFault]) ->
 def shares_of_load(plan: Plan) -> dict[str, str]:
     """Return what the user calls each share of the URL loads, by the name of its client in the history."""
     shares = {}
-    for part in plan.load:
+    for part in plan.users_load:
         kinds = {other.keeps_connections for other in plan.load if other.name == part.name}
         kind = "kept connections" if part.keeps_connections else "new connections"
         if part.is_url:

@@ -32,7 +32,7 @@ MAX_POOL = 50
 def own_load_problems(scenario: Scenario, cluster: ClusterView) -> Iterator[Mistake]:
     """Yield the keys of a scenario's `workload` that do not fit the load of `system.yml`."""
     workload = scenario.workload
-    if not any(load.url for load in promises_of(scenario.system, cluster).named_loads.values()):
+    if not any(load.url for load in promises_of(scenario.system, cluster).users_loads):
         if workload.rate is not None:
             yield Mistake(
                 "workload.rate", "given, but the load of system.yml is a command", allowed="with a URL"
@@ -53,12 +53,17 @@ def own_load_problems(scenario: Scenario, cluster: ClusterView) -> Iterator[Mist
 
 
 def own_load(scenario: Scenario, cluster: ClusterView) -> list[dict[str, Any]]:
-    """Return the generators of a system's own loads."""
+    """Return the generators of a system's own loads.
+
+    Without a fault, no load only checks data: the map of such a run must show the way of the users' requests.
+    """
     tests = promises_of(scenario.system, cluster)
-    if not any(load.url for load in tests.named_loads.values()):
-        return _command_load(tests.load, load_hosts(scenario.system, cluster), scenario)
     generators: list[dict[str, Any]] = []
+    if not any(load.url for load in tests.users_loads):
+        generators += _command_load(tests.load, load_hosts(scenario.system, cluster, ""), scenario)
     for name, load in tests.named_loads.items():
+        if not load.url or (load.only_data and not scenario.conditions):
+            continue
         for generator in _url_load(name, load, scenario, cluster):
             number = sum(other["host"] == generator["host"] for other in generators)
             generators.append({**generator, "generator": f"{generator['host']}-{number}"})
@@ -68,7 +73,7 @@ def own_load(scenario: Scenario, cluster: ClusterView) -> list[dict[str, Any]]:
 def _url_load(name: str, load: OwnLoad, scenario: Scenario, cluster: ClusterView) -> Iterator[dict[str, Any]]:
     """Yield a generator for each host of a load and each kind of connection. They share its rate evenly."""
     workload = scenario.workload
-    requested = workload.rate or load.usual_rate
+    requested = load.usual_rate if load.only_data else workload.rate or load.usual_rate
     rate = min(requested, cluster.max_rate)
     slow_s = max(outage_of(scenario, cluster).slow_s, 1.0)
     given_timeout_s = load.timeout
@@ -77,9 +82,8 @@ def _url_load(name: str, load: OwnLoad, scenario: Scenario, cluster: ClusterView
     by_host = _command_load(load, load_hosts(scenario.system, cluster, name), scenario)
     shares = [(generator, is_kept) for generator in by_host for is_kept in load.halves]
     for index, (generator, is_kept) in enumerate(shares):
-        timeout_s = given_timeout_s or max(
-            2 * slow_s, KEPT_TIMEOUT_S if is_kept and not load.fails_over else 0.0
-        )
+        waits_long = is_kept and not (load.fails_over or load.only_data)
+        timeout_s = given_timeout_s or max(2 * slow_s, KEPT_TIMEOUT_S if waits_long else 0.0)
         clients = {**generator["clients"][0], "name": name or "command"}
         own = {
             **what_is_sent(scenario.system, name, load),
@@ -93,6 +97,10 @@ def _url_load(name: str, load: OwnLoad, scenario: Scenario, cluster: ClusterView
         }
         if name:
             own["name"] = name
+        if load.only_data:
+            own["only_data"] = True
+        if load.longest_loss is not None:
+            own["longest_loss_s"] = load.longest_loss
         if is_kept or load.store:
             own["connect_timeout_s"] = max(min(timeout_s, 2 * slow_s), cluster.min_operation_timeout_s)
         if is_kept:

@@ -81,6 +81,8 @@ def columns_of(
     """Turn the main operations that were due within a duration into columns; `load` is the plan's, if any."""
     end_ns = duration_s * NS_PER_S
     due = [op for op in operations if op.phase == "main" and 0 <= op.intended_ns < end_ns]
+    if of_data := {part.generator for part in load if part.only_data}:
+        due = [op for op in due if op.generator not in of_data]
     due.sort(key=attrgetter("intended_ns"))
     names = [op.client for op in due]
     clients, client = _indexed(names)

@@ -242,6 +242,11 @@ class Plan(Strict):
         return [part for part in self.load if part.peak]
 
     @property
+    def users_load(self) -> list[PlannedLoad]:
+        """The generators that stand for users: all but those that only look for lost writes."""
+        return [part for part in self.load if not part.only_data]
+
+    @property
     def closed(self) -> bool:
         """Whether users decide how many operations are sent, by waiting for each answer."""
         return any(part.closed for part in self.load)
@@ -251,7 +256,7 @@ class Plan(Strict):
         """Number of operations that all generators together send; None in a closed loop."""
         if self.closed:
             return None
-        return sum(total(part.levels) / part.generators for part in self.load)
+        return sum(total(part.levels) / part.generators for part in self.users_load)
 
     def workloads(self) -> Iterator[tuple[PlannedLoad, list[str]]]:
         """Yield the first generator of each workload or named load, and the hosts of all its generators."""
@@ -264,7 +269,7 @@ class Plan(Strict):
         """The highest planned rate, in operations per second; None in a closed loop."""
         if self.closed:
             return None
-        return sum(part.peak / part.generators for part in self.load)
+        return sum(part.peak / part.generators for part in self.users_load)
 
     def clients(self, *, pinned: bool) -> set[str]:
         """Return the names of client groups that are pinned to one node, or of those that are not."""

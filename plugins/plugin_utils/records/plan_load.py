@@ -126,6 +126,10 @@ class PlannedLoad(Strict):
     password_variable: str = ""
     """The name of what a `command` gets as its password."""
     keeps_connections: bool = False
+    only_data: bool = False
+    """Whether it only looks for lost writes, so that no figure of the run counts its requests."""
+    longest_loss_s: Seconds | None = None
+    """What its store may lose, instead of the plan's limit."""
     connect_timeout_s: Seconds | None = None
     """For a store and for kept connections, the time to connect to each host, and to wait for a free one."""
     endless: bool = False

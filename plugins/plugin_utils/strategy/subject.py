@@ -125,7 +125,7 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None, url_rate: i
         tests.require_load()
     if "workload" not in data and tests.has_load:
         data = {**data, "workload": {"engine": "command"}}
-        loads = tests.named_loads.values()
+        loads = tests.users_loads
         pages = [load for load in loads if load.request and not load.waits_for_greeting]
         if (
             url_rate

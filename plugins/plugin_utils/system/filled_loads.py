@@ -64,7 +64,7 @@ def fill_loads(system: System, values: UrlValues) -> System:
             warnings += url_warnings(name, loads[name])
             if _url_with(load, values).has_name_as_text:
                 warnings.append(braces_as_text(name))
-    filled = system.model_copy(update={"load": loads.get("")} if system.load else {"loads": loads})
+    filled = system.model_copy(update={"load": loads.pop("", None), "loads": loads})
     if problems := problems or list(filled.load_problems()):
         raise system.source.refused(problems)
     filled._warnings = [*system.warnings, *map(system.source.located, warnings)]

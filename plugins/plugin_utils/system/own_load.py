@@ -29,6 +29,8 @@ from .url_variables import TEMPLATE, starts_with_variable, variables_to_fill
 LONGEST_S = 300.0
 MAX_URL_RATE = 500
 MAX_URL_TIMEOUT_S = 120.0
+MAX_OWN_LOSS_S = 3600.0
+"""Redis as it comes may save only once an hour."""
 STORE_RATE = 10.0
 """Half of these writes log in first, which costs a database far more than a page costs a web server."""
 LEAST_SHARED_RATE = 2.0
@@ -45,7 +47,7 @@ KINDS_OF_KEYS = {
     **dict.fromkeys(("method", "headers", "body", "status", "with_id"), (AN_HTTP_URL,)),
     "verify_certificate": (AN_HTTP_URL,),
     "password": (A_COMMAND, A_STORE),
-    **dict.fromkeys(("queue_arguments", "sentinel_password"), (A_STORE,)),
+    **dict.fromkeys(("queue_arguments", "sentinel_password", "only_data", "longest_loss"), (A_STORE,)),
 }
 """The kinds of load that each key is for."""
 
@@ -141,6 +143,14 @@ class OwnLoad(Command):
     """Only for HTTPS: whether a request fails unless the server's certificate is valid for its name."""
     queue_arguments: dict[str, JsonValue] = Field(default={"x-queue-type": "quorum"})
     """Only for AMQP: the arguments with which the load declares its queue."""
+    only_data: bool = False
+    """Only for a database or a broker: the load [only looks for lost writes](loads.md#check-only-the-data),
+    and its failed requests are no outage.
+    """
+    longest_loss: Annotated[Duration, Field(le=MAX_OWN_LOSS_S), durations(0, MAX_OWN_LOSS_S)] | None = None
+    """Only for a database or a broker: the seconds of its writes that it [may lose](loads.md#lost-writes).
+    Default: the system's `longest_loss`
+    """
 
     _url_secrets: UrlSecrets = PrivateAttr(default_factory=UrlSecrets)
 
@@ -268,6 +278,8 @@ class OwnLoad(Command):
         """For each share of the requests, whether it keeps its connections."""
         if self.waits_for_greeting:  # a server greets only once on each connection
             return [False]
+        if self.only_data and "connections" not in self.model_fields_set:  # logins would only cost CPU time
+            return [True]
         if self.usual_rate < LEAST_SHARED_RATE and "connections" not in self.model_fields_set:
             return [False]
         return {"new": [False], "kept": [True], "both": [False, True]}[self.connections]

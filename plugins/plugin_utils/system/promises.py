@@ -248,7 +248,7 @@ class LoadAndPromises(HandWritten):
     load: AnyLoad | None = None
     """[A URL or a command](loads.md) that uses the system. A scenario without a `workload` sends it."""
     loads: Annotated[dict[LoadName, AnyLoad], Field(max_length=MAX_LOADS)] = Field(default={})
-    """Instead of `load`: [several URLs](loads.md#several-loads) by name, which are used side by side."""
+    """[Further URLs](loads.md#several-loads) by name, which are used side by side, with `load` or without."""
     always: Checks = Field(default={})
     """Checks, by name, that must find nothing during the load and at the very end."""
     eventually: Checks = Field(default={})
@@ -341,8 +341,14 @@ class LoadAndPromises(HandWritten):
 
     @property
     def named_loads(self) -> dict[str, OwnLoad]:
-        """All loads by name; that of `load` is empty."""
-        return {"": self.load} if self.load else dict(self.loads)
+        """All loads by name; that of `load` is empty. Those that only check data come last."""
+        loads = {"": self.load, **self.loads} if self.load else self.loads
+        return dict(sorted(loads.items(), key=lambda named: named[1].only_data))
+
+    @property
+    def users_loads(self) -> list[OwnLoad]:
+        """The loads that stand for the system's users, so that their failures are outages."""
+        return [load for load in self.named_loads.values() if not load.only_data]
 
     @property
     def with_passwords(self) -> dict[str, OwnLoad | Check]:
@@ -366,12 +372,12 @@ class LoadAndPromises(HandWritten):
     @property
     def has_load(self) -> bool:
         """Whether the system can be tested without a client."""
-        return bool(self.named_loads or self.antithesis)
+        return bool(self.users_loads or self.antithesis)
 
     @property
     def shows_outages(self) -> bool:
         """Whether its own load has single requests, whose failures show an outage."""
-        loads = self.named_loads.values()
+        loads = self.users_loads
         return bool(loads) and not any(load.endless for load in loads)
 
     @property
@@ -415,8 +421,10 @@ class LoadAndPromises(HandWritten):
 
     def load_problems(self) -> Iterator[Mistake]:
         """Yield what is wrong between the loads and the other keys."""
-        if self.load and self.loads:
-            yield Mistake("loads", given="together with load", allowed="one of them")
+        if self.load and not self.load.url and len(self.users_loads) > 1:
+            yield Mistake(
+                "loads", given="together with a command as the load", allowed="with only_data: true"
+            )
         for name, load in self.loads.items():
             if not load.url:
                 yield Mistake(f"loads.{name}", given="a command", allowed="a URL; a command goes under load")

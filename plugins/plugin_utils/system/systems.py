@@ -120,8 +120,13 @@ def read_system(name: str) -> System:
 
 def _is_untested(data: object, role: Path) -> bool:
     """Whether a role has no load, client or workloads. It can be deployed, which only a twin allows."""
-    keys = {"load", "loads", "antithesis", "client", "workloads", "container", "compose"}
-    return isinstance(data, dict) and keys.isdisjoint(data) and not (role / "files/client.py").exists()
+    keys = {"load", "antithesis", "client", "workloads", "container", "compose"}
+    if not isinstance(data, dict) or not keys.isdisjoint(data) or (role / "files/client.py").exists():
+        return False
+    loads = data.get("loads", {})
+    return isinstance(loads, dict) and all(
+        isinstance(one, dict) and one.get("only_data") for one in loads.values()
+    )
 
 
 def _deprecated_imports(role: Path) -> Iterator[str]:

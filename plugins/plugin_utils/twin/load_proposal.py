@@ -22,6 +22,7 @@ USUAL_PORTS = {"http": 80, "https": 443}
 WITHOUT_LOGIN = {"postgresql": "/DATABASE", "mysql": "/DATABASE", "amqp": "", "redis": ""}
 """For each store, the rest of a URL that the user must fill in."""
 CLASSIC_QUEUES = "write classic if your application uses such queues; RabbitMQ 4 does not replicate them"
+REACHES_MOST = "it reaches most of the site"
 NEEDS_LOGIN = "# FILL IN the login, check that this port takes writes, and remove the # before `load`:"
 NO_CONTAINS = "# Its answers share no fixed text. Add `contains` if you can, to catch error pages."
 HostName = Annotated[str, Field(pattern=r"^[a-z0-9.-]{0,253}$")]
@@ -79,7 +80,12 @@ class Candidate:
         """Whether it only waits for a server's first line."""
         return self.probe.protocol == "greeting"
 
-    def url(self, login: str = "") -> str:
+    @property
+    def is_store(self) -> bool:
+        """Whether it writes to a database or a broker."""
+        return self.probe.protocol in WITHOUT_LOGIN
+
+    def url(self, login: str = "", database: str | None = None) -> str:
         """Return its URL. A client of a store gets all hosts, and fails over among them."""
         probe = self.probe
         addresses = self.entrance.addresses
@@ -95,7 +101,8 @@ class Candidate:
             return f"{scheme}+sentinel://{login}{hosts}/{probe.master}"
         needs_primary = probe.protocol == "postgresql" and len(addresses) > 1
         query = "?target_session_attrs=read-write" if needs_primary else ""
-        return f"{scheme}://{login}{hosts}{WITHOUT_LOGIN[probe.protocol]}{query}"
+        path = WITHOUT_LOGIN[probe.protocol] if database is None else database
+        return f"{scheme}://{login}{hosts}{path}{query}"
 
 
 class Rank(NamedTuple):
@@ -206,16 +213,42 @@ def rank_of(candidate: Candidate, loaded: SiteMap | None, tier_of: Mapping[str, 
     )
 
 
-def load_lines(ranked: Sequence[Candidate]) -> list[str]:
-    """Return the best load for `system.yml`, and others as comments. So is one that lacks a login."""
+def with_page_first(ranked: Sequence[tuple[Candidate, Rank]], site_map: SiteMap) -> list[Candidate]:
+    """Return the candidates in their order, but an application's page before a store that reaches no further.
+
+    Users feel the page, and the store gets a further load. A store's console or exporter is no such page.
+    """
+    order = [candidate for candidate, _rank in ranked]
+    if not order or not order[0].is_store:
+        return order
+    best = ranked[0][1]
+    store_ports = {str(candidate.entrance.port) for candidate in order if candidate.is_store}
+    ends = [listener.end for listener in site_map.listeners]
+    tools = {end.unit for end in ends if "exporter" in end.unit}
+    tools |= {listener.end.unit for listener in site_map.listeners if listener.port in store_ports}
+    tool_ports = {listener.port for listener in site_map.listeners if listener.end.unit in tools}
+    for candidate, rank in ranked:
+        is_application = candidate.is_http and str(candidate.entrance.port) not in tool_ports
+        if is_application and rank.tiers == best.tiers and (rank.is_web_site or not best.survives_one_host):
+            return [candidate, *(other for other in order if other is not candidate)]
+    return order
+
+
+def load_lines(ranked: Sequence[Candidate], verified: str = "") -> list[str]:
+    """Return the best load for `system.yml`, and others as comments. So is one that lacks a login.
+
+    `verified` is the text of the best one, if that is a store which has taken a write.
+    """
     best, *others = ranked
-    if best.probe.needs_login:
-        lines = [NEEDS_LOGIN, f"# load: {_written(best)}"]
+    if verified:
+        lines = [f"load: {verified}"]
+    elif best.probe.needs_login:
+        lines = [NEEDS_LOGIN, f"# load: {written(best)}"]
     else:
-        lines = [f"load: {_written(best)} # it reaches most of the site"]
+        lines = [f"load: {written(best)} # {REACHES_MOST}"]
     if best.is_http and not best.contains:
         lines.append(NO_CONTAINS)
-    return lines + [f"#   or: {_written(other)}" for other in others[:MAX_ALTERNATIVES]]
+    return lines + [f"#   or: {written(other)}" for other in others[:MAX_ALTERNATIVES]]
 
 
 def http_load(url: str, name: str = "", contains: str = "", verifies: bool = False) -> str:
@@ -226,16 +259,18 @@ def http_load(url: str, name: str = "", contains: str = "", verifies: bool = Fal
     return f"{{url: {json.dumps(url, ensure_ascii=False)}{header}{verifying}{text}}}"
 
 
-def _written(candidate: Candidate) -> str:
+def written(candidate: Candidate, only_data: bool = False) -> str:
+    """Return a load on one line, with gaps for any login."""
     if candidate.is_http:
         return http_load(candidate.url(), candidate.name, candidate.contains, candidate.verifies)
     if candidate.is_greeting:
         return f"{{url: {json.dumps(candidate.url())}, contains: {json.dumps(candidate.probe.greeting)}}}"
     user = "" if candidate.probe.protocol == "redis" else "USER"
     url = candidate.url(f"{user}:{{{{ PASSWORD_VARIABLE }}}}@" if candidate.probe.needs_login else "")
+    further = ", only_data: true" if only_data else ""
     if candidate.probe.protocol == "amqp":
-        return f'{{url: "{url}", queue_arguments: {{x-queue-type: quorum}}}} # {CLASSIC_QUEUES}'
-    return url
+        return f'{{url: "{url}", queue_arguments: {{x-queue-type: quorum}}{further}}} # {CLASSIC_QUEUES}'
+    return f'{{url: "{url}"{further}}}' if further else url
 
 
 def as_load(candidate: Candidate) -> dict[str, Any]:

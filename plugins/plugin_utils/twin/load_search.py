@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 
 from pydantic import TypeAdapter, ValidationError
@@ -18,20 +18,27 @@ from ..engine.trying_load import LoadTry
 from ..records.site_map import SiteMap
 from ..site_map.building import Addresses
 from ..system.own_load import OwnLoad
+from ..system.promises import MAX_LOADS
 from ..system.sent_load import what_is_sent
 from .contains_search import find_contains
 from .load_proposal import (
     MAX_ALTERNATIVES,
+    REACHES_MOST,
     Candidate,
     Entrance,
     HostName,
     Probe,
+    Rank,
     as_load,
     candidates,
     entrances,
+    load_lines,
     rank_of,
+    with_page_first,
 )
 from .running import ask_all, short_unit
+from .store_proposal import StoreLoad, one_for_each_store, store_candidates, store_lines, unchecked_lines
+from .store_search import SiteVariables, StoreSearch
 
 MAX_WATCHED = 16
 MAX_NAMES = 10
@@ -39,41 +46,82 @@ MAX_ORDERED_NAMES = 8
 _NAMES = TypeAdapter(list[HostName])
 
 
-def find_loads(
-    system: str,
-    cluster: ClusterView,
-    hosts: Hosts,
-    units: Mapping[str, list[str]],
-    ordered: Sequence[str] = (),
-) -> list[Candidate]:
-    """Return the loads that a site takes, the best first; `units` has those of each host.
+class LoadSearch:
+    """Probes a site's ports once, and then proposes its load and those of its stores.
 
-    If the site has `ordered` certificates for some names, a load verifies them.
+    `units` has those of each host. A load verifies the certificates that the site has `ordered`, by name.
     """
-    observer = next(iter(cluster.observers))
-    fixed = {address: name for name, address in (*cluster.observers.items(), *cluster.nodes.items())}
-    addresses = Addresses(fixed, list(cluster.floating_addresses), [observer])
-    cartographer = Cartographer(hosts, list(units), addresses, units)
-    idle = cartographer.flows()
-    tier_of = {host: " ".join(sorted(own)) for host, own in units.items() if own}
-    tiers = {tier: [host for host in tier_of if tier_of[host] == tier] for tier in tier_of.values()}
-    whole_names = [name for name in ordered if re.fullmatch(r"[a-z0-9.-]+", name)]
-    names = list(dict.fromkeys([*whole_names[:MAX_ORDERED_NAMES], *_served_names(hosts, idle)]))
-    probes = _probe(hosts, observer, entrances(idle, tiers, cluster.nodes), names)
-    holders = [cluster.nodes[host] for own in idle.holders.values() for host in own]
-    found = list(candidates(probes, holders, may_verify=bool(ordered)))
-    found.sort(key=lambda one: rank_of(one, None, tier_of), reverse=True)
-    if len(found) > 1:
-        watched = [
-            (one, cartographer.loaded(idle, _as_try(one, system, observer))) for one in found[:MAX_WATCHED]
-        ]
-        watched.sort(key=lambda pair: rank_of(pair[0], pair[1], tier_of), reverse=True)
-        found = [candidate for candidate, _loaded in watched]
-    for place, candidate in enumerate(found[: 1 + MAX_ALTERNATIVES]):
-        if candidate.is_http and (request := _as_try(candidate, system, observer).request):
-            contains = find_contains(hosts.by_name[observer], request, probes, list(cluster.nodes))
-            found[place] = replace(candidate, contains=contains)
-    return found
+
+    def __init__(
+        self,
+        system: str,
+        cluster: ClusterView,
+        hosts: Hosts,
+        units: Mapping[str, list[str]],
+        ordered: Sequence[str],
+        variables: SiteVariables | None,
+    ):
+        self._system = system
+        self._cluster = cluster
+        self._hosts = hosts
+        self._may_verify = bool(ordered)
+        self._observer = observer = next(iter(cluster.observers))
+        fixed = {address: name for name, address in (*cluster.observers.items(), *cluster.nodes.items())}
+        addresses = Addresses(fixed, list(cluster.floating_addresses), [observer])
+        self._cartographer = Cartographer(hosts, list(units), addresses, units)
+        self._idle = idle = self._cartographer.flows()
+        self._tier_of = tier_of = {host: " ".join(sorted(own)) for host, own in units.items() if own}
+        tiers = {tier: [host for host in tier_of if tier_of[host] == tier] for tier in tier_of.values()}
+        whole_names = [name for name in ordered if re.fullmatch(r"[a-z0-9.-]+", name)]
+        names = list(dict.fromkeys([*whole_names[:MAX_ORDERED_NAMES], *_served_names(hosts, idle)]))
+        self._probes = _probe(hosts, observer, entrances(idle, tiers, cluster.nodes), names)
+        self._stores = store_candidates(self._probes, idle)
+        search = variables and StoreSearch(system, hosts, observer, idle, variables)
+        self._verified = search.verified(self._stores) if search else []
+        self._main: StoreLoad | None = None
+
+    def load_lines(self) -> list[str]:
+        """Return the lines for the key `load`; none if the site takes no load."""
+        ranked = self._ranked()
+        if not ranked:
+            return []
+        # The best port of a store may be that of its replicas.
+        alike = (one for one in ranked if one.probe.protocol == ranked[0].probe.protocol)
+        by_entrance = {load.candidate.entrance: load for load in self._verified}
+        best = next((one for one in alike if one.entrance in by_entrance), None)
+        if best is None:
+            return load_lines(ranked)
+        self._main = by_entrance[best.entrance]
+        others = [one for one in ranked if one is not best]
+        return load_lines([best, *others], self._main.written(only_data=False, remark=REACHES_MOST))
+
+    def store_lines(self, own_kinds: Collection[str]) -> list[str]:
+        """Return the lines for the key `loads`, without the stores that `load` writes to."""
+        main = [self._main] if self._main else []
+        loads = one_for_each_store([*main, *(load for load in self._verified if load.kind not in own_kinds)])
+        checked_kinds = {*own_kinds, *(load.kind for load in loads)}
+        further = loads[len(main) : MAX_LOADS]
+        return [*store_lines(further), *unchecked_lines(self._stores, checked_kinds, self._idle)]
+
+    def _ranked(self) -> list[Candidate]:
+        """Return the loads that the site takes, the best first."""
+        nodes = self._cluster.nodes
+        holders = [nodes[host] for own in self._idle.holders.values() for host in own]
+        found = list(candidates(self._probes, holders, self._may_verify))
+        found.sort(key=lambda one: rank_of(one, None, self._tier_of), reverse=True)
+        if len(found) > 1:
+            watched = [(one, self._watched_rank(one)) for one in found[:MAX_WATCHED]]
+            found = with_page_first(sorted(watched, key=lambda pair: pair[1], reverse=True), self._idle)
+        observer = self._hosts.by_name[self._observer]
+        for place, candidate in enumerate(found[: 1 + MAX_ALTERNATIVES]):
+            if candidate.is_http and (request := _as_try(candidate, self._system, self._observer).request):
+                contains = find_contains(observer, request, self._probes, list(nodes))
+                found[place] = replace(candidate, contains=contains)
+        return found
+
+    def _watched_rank(self, candidate: Candidate) -> Rank:
+        loaded = self._cartographer.loaded(self._idle, _as_try(candidate, self._system, self._observer))
+        return rank_of(candidate, loaded, self._tier_of)
 
 
 def _served_names(hosts: Hosts, site_map: SiteMap) -> list[str]:

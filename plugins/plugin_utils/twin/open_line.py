@@ -13,6 +13,7 @@ from pathlib import Path
 
 OPEN_UNITS = "units: {} # the first `testbed up` fills in what the playbooks have started"
 OPEN_LOAD = "# load: the first `testbed up` proposes one; or write a URL or a command here"
+OPEN_STORES = "# loads: `testbed up` adds one for each database or broker that it can log in to"
 
 
 def _find(content: bytes, line: str) -> re.Match[bytes] | None:

@@ -55,6 +55,10 @@ class Connection(StoreConnection):
                 return values
             values.append(body.decode(errors="replace"))
 
+    def settings(self) -> dict[str, str]:
+        """Return only the cluster's name: a confirmed persistent message is never meant to be lost."""
+        return {"identity": str(self._connection._impl.server_properties.get("cluster_name", ""))}
+
     def remove(self) -> None:
         """Delete the queue."""
         self._channel.queue_delete(self.place)

@@ -17,6 +17,8 @@ from ....plugins.module_utils.stores.connection import (
 from .client_sql import NoTls, connect_to_mysql
 from .client_tls import tls_of
 
+DURABILITY = ("innodb_flush_log_at_", "log_bin", "wsrep_on", "rpl_semi_sync_", "group_replication_group_name")
+
 
 class Connection(StoreConnection):
     """Each value is a row of one table."""
@@ -93,6 +95,17 @@ class Connection(StoreConnection):
         """Return all rows, as the writer has them."""
         self._cursor.execute(f"SELECT id FROM {self.place} FOR UPDATE")
         return [value for (value,) in self._cursor.fetchall()]
+
+    def settings(self) -> dict[str, str]:
+        """Return how it commits and replicates. The members of a cluster have one identity."""
+        self._cursor.execute("SHOW GLOBAL VARIABLES")
+        every = {str(name): str(value or "") for name, value in self._cursor.fetchall()}
+        galera = every.get("wsrep_cluster_address") if every.get("wsrep_on") == "ON" else ""
+        cluster = every.get("wsrep_cluster_name") if galera else every.get("group_replication_group_name")
+        identity = cluster or f"{every.get('hostname')}:{every.get('port')}"
+        return {name: value for name, value in every.items() if name.startswith(DURABILITY)} | {
+            "identity": identity
+        }
 
     def remove(self) -> None:
         """Drop the table."""

@@ -20,6 +20,12 @@ from .client_tls import tls_of
 
 ON_PRIMARY = "/*NO LOAD BALANCE*/"
 """Keeps Pgpool from sending a query to a standby."""
+SETTINGS = """
+    SELECT name, setting FROM pg_settings
+    WHERE name IN ('fsync', 'synchronous_commit', 'synchronous_standby_names', 'wal_writer_delay')
+    UNION SELECT 'standbys', count(*)::text FROM pg_stat_replication
+    UNION SELECT 'identity', extract(epoch FROM pg_postmaster_start_time())::text
+"""
 
 
 class Connection(StoreConnection):
@@ -88,6 +94,11 @@ class Connection(StoreConnection):
         """Return all rows."""
         self._cursor.execute(f"SELECT id FROM {self.place}")
         return [value for (value,) in self._cursor.fetchall()]
+
+    def settings(self) -> dict[str, str]:
+        """Return how it commits, and the number of its standbys."""
+        self._cursor.execute(f"{ON_PRIMARY} {SETTINGS}")
+        return dict(self._cursor.fetchall())
 
     def remove(self) -> None:
         """Drop the table."""

@@ -14,6 +14,7 @@ from .client_described import Failed
 from .client_redis import Session
 
 FULL_SHARE = 0.75
+SHOWN_BY_INFO = ("aof_enabled", "connected_slaves", "cluster_enabled")
 
 
 def _session(store: Store, host: str, port: int, timeout_s: float) -> Session:
@@ -87,13 +88,28 @@ class Connection(StoreConnection):
         """Return all members."""
         return [member.decode(errors="replace") for member in self._session.ask(["SMEMBERS", self.place])]
 
-    def describe_eviction(self) -> str:
-        """Name the evictions of a server that is full, if its policy can hit keys that never expire."""
+    def _info(self) -> dict[str, str]:
         try:
             report = self._session.ask(["INFO"]).decode(errors="replace")
         except hiredis.ReplyError:  # for example, the user may not ask
-            return ""
-        fields = dict(line.split(":", 1) for line in report.splitlines() if ":" in line)
+            return {}
+        return dict(line.split(":", 1) for line in report.splitlines() if ":" in line)
+
+    def settings(self) -> dict[str, str]:
+        """Return how it syncs and replicates. Many sites disable CONFIG."""
+        info = self._info()
+        settings = {name: info[name] for name in SHOWN_BY_INFO if name in info}
+        for pattern in ("*appendfsync*", "min-replicas-*"):
+            with contextlib.suppress(hiredis.ReplyError):
+                words = [
+                    word.decode(errors="replace") for word in self._session.ask(["CONFIG", "GET", pattern])
+                ]
+                settings.update(zip(words[::2], words[1::2]))
+        return settings | {"identity": info.get("run_id", "")}
+
+    def describe_eviction(self) -> str:
+        """Name the evictions of a server that is full, if its policy can hit keys that never expire."""
+        fields = self._info()
         policy = fields.get("maxmemory_policy", "")
         evicted = int(fields.get("evicted_keys", 0))
         limit = int(fields.get("maxmemory", 0))

@@ -64,7 +64,7 @@ REPLICA_FIRST = {
     "admin": f"mysql://admin:{{{{ store_password }}}}@{STORE}:3307,{STORE}/app",
     "redis": f"redis://:{PASSWORD}@{STORE}:6381,{STORE}/2",
 }
-PAGE = {"url": f"http://{FRONT}/", "headers": {"Host": "shop.example.com"}, "connections": "both"}
+PAGE = {"url": f"http://{FRONT}/", "headers": {"Host": "shop.example.com"}}
 LOW_RATE = 8
 """The lowest at which the pool, of four connections, has each idle for a second."""
 EVERY_PROTOCOL = {
@@ -139,6 +139,22 @@ def test_the_first_up_proposes_the_named_site_and_not_the_default_page(site):
     load = proposed(site)["load"]
     assert load == PAGE | {"contains": "Welcome to the shop."}
     assert run(site, {"load": load}).load.ok > 250
+
+
+def test_the_first_up_adds_one_load_for_each_store_with_what_it_may_lose(site):
+    loads = proposed(site)["loads"]
+    allowed = {name: load.get("longest_loss") for name, load in loads.items()}
+    assert allowed == {"postgresql": "2s", "mysql": None, "redis": "1h", "amqp": None}
+    assert all("{{ store_password }}" in load["url"] and load["only_data"] for load in loads.values())
+    assert loads["amqp"]["queue_arguments"] == {"x-queue-type": "classic"}
+    assert "testbed_" not in call(site, "ssh", "store1", "; ".join(LISTS.values()))
+
+
+def test_the_crash_of_a_cache_loses_its_writes_and_is_no_outage(site):
+    keys = {key: proposed(site)[key] for key in ("load", "loads")}
+    crash = {**PAUSE, "action": "kill", "unit": "redis-server", "at": "3s", "for": "4s"}
+    results = run(site, keys, crash, duration="14s", success_criteria={"error_rate": 0})
+    assert [(loss.load, loss.is_allowed) for loss in results.losses] == [("redis", True)]
 
 
 def test_four_stores_lose_nothing_keep_nothing_and_no_record_has_their_password(site):

@@ -112,6 +112,8 @@ def test_any_url_is_read_or_refused_without_its_password(scheme, rest):
         ({"load": "redis://db", "acknowledged": "cat ids"}, "acknowledged"),
         ({"load": None, "loads": {"own": "curl app"}}, "loads.own"),
         ({"loads": {"own": "redis://db"}}, "loads"),
+        ({"load": {"url": "http://app/", "only_data": True}}, "load.only_data"),
+        ({"load": {"url": "http://app/", "longest_loss": "1s"}}, "load.longest_loss"),
     ],
 )
 def test_a_setting_that_cannot_take_effect_is_refused_at_its_key_without_the_password(keys, key):

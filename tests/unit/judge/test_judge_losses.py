@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.stores.reading_back import as_ranges
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.evidence import RunEvidence
@@ -15,6 +17,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_ba
     ReadBack,
     Write,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import JudgedFault
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
 from ansible_collections.foundation.testbed.tests.support.applications import application, plan_for
 from hypothesis import given
@@ -161,3 +164,53 @@ def test_an_outage_of_a_small_load_shows_beside_a_large_one_that_works():
         operations.append(write(number, number / 2, "info" if 6 <= number < 12 else "ok", "order:kept"))
     outages = RunEvidence(plan, RunRecords(plan, operations=operations)).outages.found
     assert [(outage.load, outage.length_s) for outage in outages] == [("order, kept connections", 3.0)]
+
+
+CACHE = {"url": "redis://queue", "only_data": True, "longest_loss": "1h"}
+DATABASE = {"url": "postgresql://app@main_db/shop", "only_data": True}
+PAGE = {"url": "http://app/", "connections": "new"}
+
+
+@pytest.mark.parametrize(("only_data", "outages"), [(True, 0), (False, 1)])
+def test_the_failed_writes_of_a_load_that_only_checks_data_are_no_outage(only_data, outages):
+    cache = CACHE | {"only_data": only_data, "connections": "kept"}
+    plan = plan_for(application(load=PAGE, loads={"cache": cache}))
+    operations = [write(number, number / 50) for number in range(500)]
+    for number in range(100):
+        outcome = "info" if 40 <= number < 60 else "ok"
+        operations.append(write(number, number / 10, outcome, "cache:kept", "observer1-1"))
+    evidence = RunEvidence(plan, RunRecords(plan, operations=operations))
+    evidence.faults = []
+    assert (evidence.outages.unmeasured, len(evidence.outages.found)) == ("", outages)
+    assert len(evidence.columns) == plan.operations
+
+
+@pytest.mark.parametrize("load", [PAGE, "curl app"])
+def test_a_load_that_only_checks_data_keeps_its_rate_and_is_left_out_without_a_fault(load):
+    cluster = application(load=load, loads={"cache": CACHE})
+    workload = {"engine": "command", "rate": 100} if load == PAGE else {"engine": "command"}
+    _own, cache = plan_for(cluster, workload=workload).load
+    assert (cache.peak, cache.keeps_connections, cache.operation_timeout_s) == (10, True, 2)
+    assert plan_for(cluster, conditions=[]).store_writers == []
+
+
+def test_what_one_store_may_lose_no_other_may():
+    plan = plan_for(application(load=PAGE, loads={"cache": CACHE, "orders": DATABASE}))
+    generators = [part.generator for part in plan.load if part.store]
+    writes = [write(number, number / 10, generator=name) for name in generators for number in range(40)]
+    reads = [ReadBack(place=name, generators=[name], at_s=100, found={}) for name in generators]
+    evidence = RunEvidence(plan, RunRecords(plan, operations=writes, reads=reads))
+    evidence.faults = [JudgedFault(id="kill", type="process", targets=[], proved=True, applied_s=4)]
+    verdicts = {one.losses[0].load: one.verdict for one in lost_writes.judge(evidence)}
+    assert verdicts == {"cache": "pass", "orders": "fail"}
+
+
+@pytest.mark.parametrize(("name", "verdict"), [("cache", "pass"), ("orders", "fail")])
+def test_a_backup_need_not_have_a_cache(name, verdict):
+    plan = plan_for(application(load=PAGE, loads={name: CACHE if name == "cache" else DATABASE}))
+    writes = [write(number, number / 10, generator="observer1-1") for number in range(40)]
+    read = ReadBack(place=name, generators=["observer1-1"], at_s=100, found={})
+    records = RunRecords(plan, operations=writes, reads=[read], rehearsal=SimpleNamespace(unsaved_s=(5, 50)))
+    evidence = RunEvidence(plan, records)
+    evidence.faults = []
+    assert [one.verdict for one in lost_writes.judge(evidence)] == [verdict]

@@ -74,7 +74,7 @@ def _of_read(evidence: RunEvidence, read: ReadBack, part: PlannedLoad) -> Iterat
         if not lost:
             return
     total = f"{len(lost)} of {writes} {'was' if len(lost) == 1 else 'were'} lost"
-    judged = judge_losses(lost, evidence, load=part.name)
+    judged = judge_losses(lost, evidence, load=part.name, own_longest_s=part.longest_loss_s)
     if not judged.failing:
         yield judged.as_note(total)
         return

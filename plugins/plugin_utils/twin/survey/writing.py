@@ -12,7 +12,7 @@ import yaml
 from ....module_utils.words import printable
 from ...cluster.inventory_names import usable_groups
 from ...inputs.yaml_text import flow_list, scalar
-from ..open_line import OPEN_LOAD, OPEN_UNITS
+from ..open_line import OPEN_LOAD, OPEN_STORES, OPEN_UNITS
 from .hosts import Host
 from .layout import Doubt
 from .outside_services import OutsideServices
@@ -49,6 +49,7 @@ SYSTEM = """---
 title: {name}
 {units}
 {load}
+{stores}
 longest_outage: 5s # FILL IN: what one crash, cut or reboot may cost
 # FILL IN: each check lists what it finds
 # eventually:
@@ -90,7 +91,7 @@ def _provider_line(proposal: Proposal) -> str:
 def system_text(name: str, load: str | None) -> str:
     """Return `system.yml`, with the `load` that the user has given, if any."""
     line = load_line(load) if load else OPEN_LOAD
-    return SYSTEM.format(name=scalar(name), units=OPEN_UNITS, load=line)
+    return SYSTEM.format(name=scalar(name), units=OPEN_UNITS, load=line, stores=OPEN_STORES)
 
 
 def load_line(load: str) -> str:
