@@ -3,6 +3,8 @@ title: shop
 compose: {files: [../../compose.yaml], images: {example-shop: "docker-archive:image.tar"}}
 chain_episodes: true
 load: curl -fsS -m 2 -X POST "http://web/orders?reference=$TESTBED_ID"
+longest_outage: 5s
+single_points: {web: 60s, worker: 60s, payments: 60s, queue: 60s, db: 60s}
 acknowledged: {in: db, within: 5s, sql: SELECT reference FROM orders}
 eventually:
   every order is charged: {in: db, within: 10s, sql: SELECT id FROM orders EXCEPT SELECT order_id FROM charges}
