@@ -46,7 +46,8 @@ class StoreLoad:
             keys.append("only_data: true")
         remarks = [remark] if remark else []
         if self.tolerance:
-            keys.append(f"longest_loss: {as_duration(self.tolerance.seconds)}")
+            hours, rest_s = divmod(self.tolerance.seconds, 3600)
+            keys.append(f"longest_loss: {as_duration(self.tolerance.seconds) if rest_s else f'{hours:g}h'}")
             remarks.append(self.tolerance.reason)
         return f"{{{', '.join(keys)}}}{' # ' if remarks else ''}{'; '.join(remarks)}"
 
