@@ -22,7 +22,7 @@ RETURNED = {
     "sync_if_stopped": ("synced",),
     "survey": ("units", "real_names", "disabled_names", "ports", "addresses"),
     "wake_units": (),
-    "describe": ("units", "run_folders", "mentions"),
+    "describe": ("units", "run_folders", "mentions", "hooks", "start_lines"),
     "after_boot": ("journals", "names"),
     "start_site": ("waiting", "unhealthy", "ports", "port_range", "addresses"),
     "try_load": ("error",),

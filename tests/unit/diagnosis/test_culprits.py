@@ -8,7 +8,8 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.agent.rotation_hooks import hooks_in
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagnosis import Topic
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.failures import diagnose
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.host_facts import Hook
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.answers import RETURNED
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.host_facts import Hook, HostFacts
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import (
     LOAD_FAILS,
     OUTAGE,
@@ -150,3 +151,7 @@ def test_a_hook_has_its_signal_and_the_units_that_it_names(script, signal, is_na
 def test_no_other_text_of_a_hook_leaves_its_host(script):
     for hook in hooks_in("a", HOOK % script, [NGINX]):
         assert Hook(**hook).units in ([], [NGINX]) and len(hook["signal"]) <= len("WINCH")
+
+
+def test_each_fact_of_a_host_gets_past_the_allow_list_for_answers():
+    assert set(RETURNED["describe"]) == set(HostFacts.model_fields)
