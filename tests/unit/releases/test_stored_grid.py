@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The grid of release 0.28.4 is still a baseline, and its runs still make the same cells and findings."""
+"""The grids of 0.28.4 and 0.33.0 are still baselines, and stored runs make the same cells and findings."""
 
 from __future__ import annotations
 
@@ -10,12 +10,13 @@ from unittest import mock
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import grid_words
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import grid_words, words
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.beginning import new_summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.earlier_grids import given_grid
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.grid_run import URL_RATE, GridRun
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.cells import cells_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.selection import Selection
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.tests.support.own_files import read_view
@@ -40,14 +41,16 @@ def take_as_stops(journal):
     journal.write_text("".join(f"{json.dumps(episode)}\n" for episode in episodes))
 
 
-def replayed(stored):
-    """Return the grid that this release makes of the stored runs, compared with the baseline."""
+def stored_space():
     keys = yaml.safe_load(Path("inventories/site/cluster.yml").read_text())
     cluster = read_view(**keys | {"node_count": len(keys["nodes"]), "twin": keys["twin"] | {"folder": "."}})
-    space = build_space(read_subject("site", cluster, None, URL_RATE), cluster, only_grid=True)
-    space.selection = Selection(
-        columns=sorted({cell.column for cell in stored.grid.cells})
-    )  # not the newer ones
+    return build_space(read_subject("site", cluster, None, URL_RATE), cluster, only_grid=True)
+
+
+def replayed(stored):
+    """Return the grid that this release makes of the stored runs, compared with the baseline."""
+    space = stored_space()
+    space.selection = Selection(columns=sorted({cell.column for cell in stored.grid.cells}))
     summary = new_summary(space, (1, 1), None, "")
     summary.command = "grid"
     summary.min_episodes = 1
@@ -76,3 +79,15 @@ def test_the_same_runs_make_the_same_cells_and_findings(stored):
     assert list(map(released_fields, summary.grid.cells)) == list(map(released_fields, stored.grid.cells))
     assert not any(cell.is_open for cell in summary.grid.cells)
     assert [finding.name for finding in summary.findings] == [finding.name for finding in stored.findings]
+
+
+def test_each_cell_of_0_33_has_its_colour_and_its_place_in_the_present_grid(project):
+    unpack(ARCHIVE.with_name("0.33.0.tar.xz"), project)
+    stored = Summary.read_file(Path("baseline.json"))
+    assert words.sentence(stored).endswith(" 60 cells: 50 passed, 8 failed, 2 not checked.")
+    space = stored_space()
+    pairs = [(flow.caller.host, flow.callee.host) for flow in stored.site_map.flows]
+    space.services = space.services.having_map(stored.site_map).having_seen(pairs)
+    baseline = given_grid("baseline.json", Path("runs"), "site")
+    assert len(baseline.cells) == 60
+    assert {cell.id for cell in baseline.cells} <= {cell.id for cell in cells_of(space)}
