@@ -69,7 +69,7 @@ PLAYBOOK = """\
             timeout client 30s
             timeout connect 500ms
             timeout server 5s
-            option httpchk
+            option httpchk GET /
             server web1 10.105.70.11:8080 {{ check }}
             server web2 10.105.70.12:8080 {{ check }}
       vars:
