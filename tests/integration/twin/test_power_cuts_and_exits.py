@@ -35,7 +35,7 @@ PLAYBOOK = """
           WantedBy=multi-user.target
     - systemd: {name: worker, state: restarted, enabled: true, daemon_reload: true}
 """
-NEEDS_DATABASE = "while sleep 1; do pg_isready -q || exit 1; done"
+NEEDS_DATABASE = "while sleep 3; do pg_isready -q || exit 1; done"  # too seldom for the start limit
 GIVES_UP = "sleep 20; exit 1"
 
 
