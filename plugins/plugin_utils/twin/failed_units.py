@@ -32,6 +32,8 @@ LAST_LINES = 5
 MAX_QUOTED = 240
 COMPLAINS_WITHIN_S = 1.0
 CLOCK_ERROR_S = 0.2
+_REFUSED_BY_PROXY = re.compile(r"(?i)alert[ _]access[ _]denied|\b403\b")
+"""While the playbooks run, the proxy for downloads answers for every outside host."""
 _ADDRESS = re.compile(r"localhost|\d+\.\d+\.\d+\.\d+|::1|\.sock")
 _START = re.compile(r"Start(ing|ed) \S+\.(service|socket)\b")
 _SYSTEMDS_OWN = re.compile(r"\S+\.(service|socket): |(Failed to \w+|Start(ing|ed)|Stopp(ing|ed)) \S+\.\w+\b")
@@ -179,7 +181,8 @@ def _unnamed_outside_host(evidence: Evidence) -> str:
     for line in evidence.last_words:
         words = re.findall(r"[\w.-]+", line.text.lower())
         names_own_host = _ADDRESS.search(line.text) or not set(words).isdisjoint(evidence.inside)
-        if REFUSAL.search(line.text) and not names_own_host:
+        is_refusal = REFUSAL.search(line.text) or _REFUSED_BY_PROXY.search(line.text)
+        if is_refusal and not names_own_host:
             for at_s, target in evidence.refused.items():
                 if -CLOCK_ERROR_S <= line.at_s - at_s <= COMPLAINS_WITHIN_S:
                     return text_without_secrets(target)

@@ -210,6 +210,7 @@ def test_a_grid_has_the_new_and_the_failed_units_of_the_change_that_it_deploys(s
     call(site, "grid", *only, status=ExitStatus.VERDICT_FAIL)
     summary = last_campaign(site)
     assert {(cell.row, cell.id.fault == "deployed"): cell.state for cell in summary.grid.possible} == {
+        ("all hosts", False): "held",
         ("web/cloud-api", False): "held",
         ("web/mailer", True): "broken",
         ("web/looping", True): "broken",

@@ -135,6 +135,8 @@ def test_a_failed_unit_stops_counting_once_the_playbooks_drop_or_disable_it(task
         (["could not connect to 127.0.0.1: Connection refused"], {"refused": {99.9: "a.net"}}, False),
         (["db1: Connection refused"], {"refused": {99.9: "a.net"}}, False),
         ([UNNAMED], {"refused": {99.9: "a.net"}}, True),
+        (["URLError: tlsv1 alert access denied"], {"refused": {99.9: "a.net"}}, True),
+        (["HTTP Error 403: Forbidden"], {}, False),
         ([UNNAMED], {"refused": {90.0: "a.net"}}, False),
         (["error: bad settings"], {"refused": {99.9: "a.net"}}, False),
         ([KERNEL], {}, True),
