@@ -53,7 +53,9 @@ class _Ending(NamedTuple):
 
 def blame_for_unit(down: DownUnit, seen: Diagnosis) -> Diagnosis | None:
     """Explain a unit that a job or a task has ended; `seen` is what is known without that."""
-    ended = _ending_of(down)
+    # A shutdown also ends the agent, which may then miss a unit's own exit.
+    first_stops = (first.exit for first, _booted_s in _shutdowns(down.scene) if first.node == down.node)
+    ended = _ending_of(down) or next(first_stops, None)
     if ended is None:
         return None
     return _blame(down.scene, ended.at_s, _Ending(down.node, ended), seen.why[-1:], seen.where)
@@ -137,6 +139,14 @@ def _end_words(ended: Exit) -> str:
 
 def _reboot_at(scene: Scene, at_s: float) -> _Ending | None:
     """Return the first stop of a shutdown, if a host was shutting down or booting at some time."""
+    for first, booted_s in _shutdowns(scene):
+        if first.exit.at_s - AT_ONCE_S <= at_s <= booted_s + RECOVERY_S:
+            return first
+    return None
+
+
+def _shutdowns(scene: Scene) -> Iterator[tuple[_Ending, float]]:
+    """Yield the first stop of each orderly shutdown, and when its host had booted again."""
     for entry in scene.records.ledger:
         node = str(entry.get("node"))
         booted_s = entry.get("t_s")
@@ -145,10 +155,8 @@ def _reboot_at(scene: Scene, at_s: float) -> _Ending | None:
             continue
         # A shutdown stops each unit that still runs. Earlier exits of those units are no part of it.
         last_exits = {one.unit: one for one in recorded.exits if one.asked and one.at_s <= booted_s}
-        first = min(last_exits.values(), key=lambda one: one.at_s, default=None)
-        if first and first.at_s - AT_ONCE_S <= at_s <= booted_s + RECOVERY_S:
-            return _Ending(node, first)
-    return None
+        if last_exits:
+            yield _Ending(node, min(last_exits.values(), key=lambda one: one.at_s)), booted_s
 
 
 def _culprit_at(scene: Scene, at_s: float, node: str) -> Culprit | None:

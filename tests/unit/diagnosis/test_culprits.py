@@ -97,6 +97,15 @@ def test_a_reboot_belongs_to_the_job_with_which_the_shutdown_began():
     assert during_jobs(OUTAGE, **keys).title == "The job nightly takes the site down"
 
 
+def test_a_unit_whose_exit_was_lost_in_a_shutdown_is_down_for_the_job_that_rebooted_its_host():
+    other_unit = clean_exit(3.5, asked=True) | {"unit": "cron.service"}
+    rebooted = [*LEFT_DOWN, {"event": "resumed", "node": "web1", "t_s": 11}]
+    assert (
+        during_jobs(SERVER_DOWN, exits=[other_unit], ledger=rebooted).title == "The job backup reboots web1"
+    )
+    assert during_jobs(SERVER_DOWN, exits=[other_unit], ledger=LEFT_DOWN).cause == ""
+
+
 def during_tasks(from_s, *statuses, **keys):
     """Return the diagnosis of an outage in a playbook whose nth task ran from n + 2 s to n + 3 s."""
     fault = {"type": "action", "name": "redeploy"}
