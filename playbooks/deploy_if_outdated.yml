@@ -11,13 +11,12 @@
       run_once: true # noqa: run-once[task]
       register: testbed_twin_state
 
-    - name: Deploy the present repository
+    - name: Deploy all of the node's systems
+      ansible.builtin.include_tasks: tasks/deploy_systems.yml
+      vars:
+        testbed_deploying: "{{ testbed_applications }}"
       when: testbed_twin_state.is_outdated
-      block:
-        - name: Deploy all of the node's systems
-          ansible.builtin.include_tasks: tasks/deploy_systems.yml
-          vars:
-            testbed_deploying: "{{ testbed_applications }}"
 
-        - name: Read the units of the twin again
-          ansible.builtin.include_tasks: tasks/read_deployed_units.yml
+    - name: Read the units of the twin again
+      ansible.builtin.include_tasks: tasks/read_deployed_units.yml
+      when: testbed_twin_state.is_outdated

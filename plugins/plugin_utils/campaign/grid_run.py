@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
 from ...module_utils.words import counted
+from ..records.judgement import FAILED_AFTER_DEPLOYMENT
 from ..report.words import took
 from ..strategy.grid.cell_id import CellId
 from ..strategy.grid.cell_progress import cell_records_name
@@ -135,6 +136,8 @@ class GridRun(Runner[GridCampaign]):
     def _show_news(self) -> None:
         """Show the findings and the notes on a boot that have not been shown yet."""
         for finding in self._summary.findings:
+            if finding.kind == FAILED_AFTER_DEPLOYMENT:  # it needs no repeat, and its cell is shown at once
+                continue
             self._say_once(finding.named_cause or (finding.kind, finding.cause), early_text(finding))
         for note in self._summary.boot_notes:
             self._say_once(note, note)

@@ -13,7 +13,7 @@ from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 
 MAX_FAULTS = 100
-RESET_IS_DUE = "A reset is due after a grid or a search. `testbed up`, `run` and `grid` do it first."
+RESET_IS_DUE = "A reset is due. `testbed up`, `run` and `grid` do it first."
 Answer = Mapping[str, Any]
 
 
@@ -58,7 +58,9 @@ class ClusterStatus(BaseModel):
     status: Literal["healthy", "degraded", "down"]
     started_at: str | None
     reset_is_due: bool = False
-    """Whether a grid or a search has ended without the last reset of a twin, or is still running."""
+    """Whether a grid or a search has ended without the last reset of a twin, or is still running. The
+    same holds for a deployment that has not finished.
+    """
     problems: list[str] = []
     """What is wrong with the deployment of a twin, whatever its hosts answer."""
     nodes: list[HostStatus]
