@@ -158,7 +158,7 @@ def _after_relief(case: _Case, relief: str) -> Diagnosis:
     if hop:
         diagnosis = _with_hop(scene, diagnosis, hop)
     else:
-        diagnosis.why.append("No unit on the request path logged an error then.")
+        diagnosis.why.append("No unit on the request path logged an unusual error then.")
         diagnosis.where = hit_configuration(scene, case.fault)  # a unit may run long before it serves
     behind = behind_entrance(scene)
     # An entrance that answers only reports the failure of what lies behind it.

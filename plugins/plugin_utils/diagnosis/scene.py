@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from itertools import dropwhile
 
+from ...module_utils.agent.start_lines import START_S
 from ...module_utils.oci.installed import UNIT as CONTAINER_UNIT
 from ...module_utils.services import PeerGroup, short_name
 from ...module_utils.words import listed
@@ -29,6 +30,7 @@ from ..records.site_map import SiteMap
 MAX_QUOTED = 240
 AT_ONCE_S = 0.5
 _SYSTEMDS_OWN = re.compile(r"\S+\.service: |(Failed to start|Start(ing|ed)|Stopp(ing|ed)) \S+\.service\b")
+_STARTS = re.compile(r"Start(ing|ed)\b")
 _OF_A_TRACEBACK = re.compile(r'Traceback |File "|raise |except ')
 LogOf = Callable[[str, str], Iterable[LogLine]]
 
@@ -125,16 +127,24 @@ class Scene:
     def new_trouble(self, node: str, unit: str, from_s: float, to_s: float = math.inf) -> list[LogLine]:
         """Return a unit's errors and warnings in a period, except for those that it also logs when healthy.
 
-        It was healthy before the first fault, and after its last start before the run.
+        It was healthy before the first fault. What it logged at its last start before the run is usual only
+        at another start: a balancer also misses its backends while they boot.
         """
-        trouble = [line for line in self.log_of(node, unit) if is_trouble(line)]
+        log = list(self.log_of(node, unit))
+        trouble = [line for line in log if is_trouble(line)]
         healthy_until_s = -math.inf if self.has_booted else min(from_s, self.first_fault_s)
-        at_start = self.facts.get(node, HostFacts()).start_lines.get(unit, ())
-        usual = [line for line in trouble if line.at_s < healthy_until_s]
-        usual += filter(None, (journal_line({}, node, text) for text in at_start))
-        templates = {template_of(line.text) for line in usual}
-        during = (line for line in trouble if from_s <= line.at_s <= to_s)
-        return [line for line in during if template_of(line.text) not in templates]
+        usual = {template_of(line.text) for line in trouble if line.at_s < healthy_until_s}
+        texts = self.facts.get(node, HostFacts()).start_lines.get(unit, ())
+        at_start = {template_of(line.text) for text in texts if (line := journal_line({}, node, text))}
+        starts_s = [line.at_s for line in log if _STARTS.match(line.text)]
+        marks_no_starts = self.unit_facts(node, unit).container is not None
+
+        def is_usual(line: LogLine) -> bool:
+            template = template_of(line.text)
+            is_near_start = any(abs(line.at_s - start_s) <= START_S for start_s in starts_s)
+            return template in usual or (template in at_start and (is_near_start or marks_no_starts))
+
+        return [line for line in trouble if from_s <= line.at_s <= to_s and not is_usual(line)]
 
     def first_error(self, units: Iterable[tuple[str, str]], from_s: float, to_s: float = math.inf) -> str:
         """Return the first new error of some units in a failure's period, by node and unit; else a warning.

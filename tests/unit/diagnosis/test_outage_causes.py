@@ -173,7 +173,7 @@ def test_an_address_that_stays_is_the_cause_only_while_its_holder_does_not_serve
     assert found.why == [
         "haproxy on lb1 was running after 0.4 s.",
         "All requests failed for at least 18.0 s (status 503).",
-        "No unit on the request path logged an error then.",
+        "No unit on the request path logged an unusual error then.",
         "The requests got answers, and their next hop is nginx.",
     ]
     assert found.where == [f"web.yml:2 wrote {DROP_IN} from own.j2", "lb.yml:3 wrote /etc/haproxy/a.cfg"]

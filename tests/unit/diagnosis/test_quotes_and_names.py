@@ -36,12 +36,14 @@ HOST = "notes.example.org"
 @pytest.mark.parametrize("kind", [SERVER_DOWN, OUTAGE])
 @pytest.mark.parametrize(("further", "log"), [([], ""), ([(9, "ERROR: no socket")], "ERROR: no socket")])
 def test_a_line_that_a_unit_also_logs_at_a_good_start_is_not_quoted(kind, further, log):
-    journals = {"web1/nginx": [(5, AS_ROOT), *further]}
+    journals = {"web1/nginx": [(4.5, "Started nginx.service."), (5, AS_ROOT), *further]}
     failed = scene(REBOOT, kind, ledger=LEFT_DOWN, outages=[UNTIL_HEAL], journals=journals)
     assert AS_ROOT in diagnose(failed, [kind])[kind].log
     at_start = f"2027-01-05T10:00:00.000000+0000 web1 supervisord[3]: {AS_ROOT}1"
     failed.facts["web1"].start_lines = {NGINX: [at_start]}
     assert diagnose(failed, [kind])[kind].log.removeprefix("nginx on web1: ") == log
+    del journals["web1/nginx"][0]  # without a start, the line is news
+    assert AS_ROOT in diagnose(failed, [kind])[kind].log
 
 
 def test_a_line_that_a_unit_also_logged_before_the_fault_is_not_quoted():
