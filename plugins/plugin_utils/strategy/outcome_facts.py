@@ -13,6 +13,7 @@ from ..judge.outages import longest
 from ..judge.rules.floating_addresses import WORTH_A_NOTE_S
 from ..records.ledger_entry import number
 from ..records.outage import FaultCost
+from ..records.read_back import Loss
 from ..records.rehearsal import Status
 from ..records.results import Results
 from ..records.run_records import RunRecords
@@ -29,6 +30,11 @@ MAX_LOSSES = 3
 MAX_NOTES = 100
 
 
+def shown_losses(losses: list[Loss]) -> list[Loss]:
+    """Return the losses that fail a run, or else the allowed ones: a cache's must not add to a database's."""
+    return [loss for loss in losses if not loss.is_allowed] or losses
+
+
 class _HitUnit(BaseModel):
     back_s: Amount | None = None
 
@@ -43,8 +49,8 @@ def site_facts(results: Results, records: RunRecords) -> SiteFacts:
         connections=_connections(records),
         cost=_cost(results),
         serving_again=results.serving_again,
-        losses=sorted(results.losses, key=lambda loss: -loss.count)[:MAX_LOSSES],
-        lost=sum(loss.count for loss in results.losses),
+        losses=sorted(shown_losses(results.losses), key=lambda loss: -loss.count)[:MAX_LOSSES],
+        lost=sum(loss.count for loss in shown_losses(results.losses)),
         back_s=_back_s(results, records),
         stayed_down=any(fault.stayed_down for fault in results.faults),
         two_holders_s=_two_holders_s(results, records),

@@ -19,6 +19,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_ba
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import JudgedFault
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome_facts import shown_losses
 from ansible_collections.foundation.testbed.tests.support.applications import application, plan_for
 from hypothesis import given
 from hypothesis import strategies as st
@@ -203,6 +204,8 @@ def test_what_one_store_may_lose_no_other_may():
     evidence.faults = [JudgedFault(id="kill", type="process", targets=[], proved=True, applied_s=4)]
     verdicts = {one.losses[0].load: one.verdict for one in lost_writes.judge(evidence)}
     assert verdicts == {"cache": "pass", "orders": "fail"}
+    cache, orders = (one.losses for one in lost_writes.judge(evidence))
+    assert (shown_losses(cache + orders), shown_losses(cache)) == (orders, cache)
 
 
 @pytest.mark.parametrize(("name", "verdict"), [("cache", "pass"), ("orders", "fail")])
