@@ -212,7 +212,7 @@ def _of_two_holders(scene: Scene, judgement: Judgement) -> Diagnosis:
 
 
 def _of_lost_writes(scene: Scene) -> Diagnosis | None:
-    of_stores = [loss for loss in scene.results.losses if not loss.check]
+    of_stores = [loss for loss in scene.results.losses if not (loss.check or loss.is_allowed)]
     loss = max(of_stores, key=lambda loss: loss.count, default=None)
     if loss is None:
         return None
