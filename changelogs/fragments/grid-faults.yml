@@ -13,7 +13,7 @@ breaking_changes:
     write ``rehearse: {replacement: false}``.
   - >-
     A server that exits with an error while no fault is active fails its run, even if it is restarted. To accept that,
-    write ``allowed_crashes: [{by: STATUS}]`` in ``system.yml``. Stored runs keep their verdicts.
+    write ``allowed_crashes: [{by: STATUS}]`` in ``system.yml``.
 minor_changes:
   - A host that is not replaced for lack of a restore has a cell that is not checked, with the line to add.
   - A replaced host without a backup passes if it returns, even if no load checks its data.

@@ -71,7 +71,6 @@ def set_start(run: Run, earliest_wall_ns: int) -> None:
     with run.editing() as state:
         state.start_wall_ns = -(-earliest_wall_ns // step_ns) * step_ns
         state.records_exits = True
-        state.judges_error_exits = True
         state.started_at = datetime.fromtimestamp(state.start_wall_ns / 1e9, UTC).isoformat()
 
 

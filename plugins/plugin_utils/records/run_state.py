@@ -72,8 +72,6 @@ class RunState(_Record, RunOptions):
     """The nodes whose disks were synced before their servers started, and are not synced again."""
     records_exits: bool = False
     """Whether its nodes must record the exits of their servers; those of earlier releases did not."""
-    judges_error_exits: bool = False
-    """Whether an exit with an error fails it while no fault is active; earlier releases only noted that."""
     warnings: list[str] = []
     without_effect: dict[str, list[str]] = {}
     """By host of a twin, the kernel settings that its container cannot have."""

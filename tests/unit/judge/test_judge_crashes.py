@@ -75,43 +75,26 @@ def verdicts(*exits, **keys):
             "ended in a way that the `-` in its ExecStart hides",
         ),
         (status(143), "pass", "exited with status 143"),
-        (status(2), "pass", "db on n1 exited with status 2 at 11.0 s."),
+        (status(2), "fail", "exited with status 2"),
         ({"result": "success"}, "pass", "exited without an error"),
         ({**KILLED, "result": "timeout"}, "pass", "after a timeout"),
     ],
 )
-def test_a_signal_is_a_crash_and_a_stored_run_only_notes_a_status(how, verdict, words):
+def test_a_signal_or_an_error_is_a_crash_and_an_orderly_end_is_not(how, verdict, words):
     (one,) = judged(ended(**how))
     assert one.verdict == verdict and words in one.reason
     assert verdicts(ended(**how), never_exits=True) == ["fail"]
 
 
-NEW_RUN = {"judges_error_exits": True}
-
-
-@pytest.mark.parametrize(
-    ("how", "verdict"),
-    [
-        (status(1), "fail"),
-        (status(255), "fail"),
-        (status(143), "pass"),
-        ({"result": "success"}, "pass"),
-        ({**KILLED, "result": "timeout"}, "pass"),
-    ],
-)
-def test_an_error_without_any_fault_fails_and_an_orderly_end_does_not(how, verdict):
-    assert verdicts(ended(**how), run=NEW_RUN) == [verdict]
-
-
 def test_an_error_passes_if_it_is_allowed_or_the_server_was_told_to_stop():
-    (allowed,) = judged(ended(**status(1)), run=NEW_RUN, allowed_crashes=[{"by": 1}])
+    (allowed,) = judged(ended(**status(1)), allowed_crashes=[{"by": 1}])
     assert (allowed.verdict, allowed.is_error) == ("pass", False)
-    assert verdicts(ended(**status(1)), run=NEW_RUN, allowed_crashes=[{"by": 2}]) == ["fail"]
-    assert verdicts(ended(**status(1), asked=True), run=NEW_RUN) == []
+    assert verdicts(ended(**status(1)), allowed_crashes=[{"by": 2}]) == ["fail"]
+    assert verdicts(ended(**status(1), asked=True)) == []
 
 
 def error_at(at_s, run=None, **keys):
-    (one,) = judged(ended(at_s, **status(1)), run=NEW_RUN | (run or {}), **keys)
+    (one,) = judged(ended(at_s, **status(1)), run=run, **keys)
     return one.verdict
 
 

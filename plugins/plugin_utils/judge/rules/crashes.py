@@ -37,14 +37,13 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
 
 def _of_node(node: str, record: NodeExits, evidence: RunEvidence) -> Iterator[Judgement]:
     killers = [(kills, killer_of(kills, evidence.records.run.get("provider"))) for kills in record.oom_kills]
-    judges_errors = bool(evidence.records.run.get("judges_error_exits"))
-    disturbed = disturbed_periods(evidence) if judges_errors and record.exits else []
+    disturbed = disturbed_periods(evidence) if record.exits else []
     ends = []
     for server_exit in record.exits:
         if _is_orderly_stop(server_exit):
             continue
         if cause := cause_of(server_exit, killers):
-            is_calm = judges_errors and not is_disturbed(server_exit.at_s, disturbed)
+            is_calm = not is_disturbed(server_exit.at_s, disturbed)
             ends.append((server_exit, by_rules(cause, server_exit, evidence.plan.exits, is_calm)))
     singles = apply_excuses((_single(node, one, cause) for one, cause in ends), evidence)
     alike: dict[object, list[tuple[Judgement, Exit, Cause]]] = {}
