@@ -22,6 +22,8 @@ major_changes:
   - >-
     A cell of the grid has passed, has failed, or was not checked, with the reason. The last line counts all three.
     An accepted failure, and an exempt outage over the limit, are not checked.
+bugfixes:
+  - A cell writes for longer than ``longest_loss`` before its fault. That limit used to excuse the loss of all its writes.
 minor_changes:
   - A unit that no request reaches shows its own return instead of an outage of 0 s.
   - A finding says so if ``longest_outage`` is still the one that ``testbed new`` has guessed.

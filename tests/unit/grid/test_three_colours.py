@@ -149,3 +149,10 @@ def test_a_finding_says_if_the_limit_is_still_the_guessed_one(line, is_guessed):
     summary = Simulation(space_of(cluster, ["web/nginx", "paused"]), under_any_fault(FOREVER_S)).summary
     rows = dict(finding_words.rows(summary.findings[0], summary, "runs/grid"))
     assert ("roles/own/system.yml:" in rows.get("limit", "")) == is_guessed
+
+
+@pytest.mark.parametrize(("limit", "at_ms"), [("2s", 3500), ("1h", 1500)])
+def test_a_cell_writes_for_longer_than_may_be_lost_before_its_fault(limit, at_ms):
+    store = {"url": "redis://10.1.0.31", "only_data": True, "longest_loss": limit}
+    grid = Simulation(space_of(site(loads={"cache": store}), ["cache/redis", "crashed"]))
+    assert {plan_of(job).faults[0].at_ms for job in grid.runs("crashed")} == {at_ms}

@@ -10,6 +10,7 @@ from enum import IntEnum, auto
 from typing import NamedTuple
 
 from .....module_utils.services import PeerGroup
+from ....plan.promises import promises_of
 from ....records.outage import FaultCost
 from ....records.plan_site import CALM_S
 from ...durations import needed_ms
@@ -23,6 +24,8 @@ from ..grid_results import CellResult, Table
 BEFORE_MS = 1500
 MIN_FAULT_MS = 5000
 MIN_AFTER_MS = 3000
+LONGEST_CHECKED_LOSS_S = 60.0
+"""A store that may lose more is a cache, and no cell waits for that."""
 
 
 class Urgency(IntEnum):
@@ -132,7 +135,7 @@ class Column(ABC):
     def timetable(self, space: Space) -> Timetable:
         """Return times that are long enough for a failover, or else to judge `longest_outage`."""
         pace = space.pace
-        before_ms = max(BEFORE_MS, pace.before_ms)
+        before_ms = max(BEFORE_MS, pace.before_ms) + _allowed_loss_ms(space)
         after_ms = max(MIN_AFTER_MS, pace.after_ms + pace.restart_ms)
         if space.promise:
             return Timetable(before_ms, space.promise.fault_ms, max(after_ms, space.promise.after_ms))
@@ -174,6 +177,14 @@ class Column(ABC):
     def notes_on(self, outcome: Outcome) -> list[str]:
         """Return what a cell says after its cost, each in a few words."""
         return []
+
+
+def _allowed_loss_ms(space: Space) -> int:
+    """Return for how long the load must write before a fault, as `longest_loss` would excuse all of that."""
+    promises = promises_of(space.system, space.cluster)
+    limits_s = [promises.longest_loss, *(load.longest_loss for load in promises.named_loads.values())]
+    checked_s = (limit_s for limit_s in limits_s if limit_s and limit_s <= LONGEST_CHECKED_LOSS_S)
+    return round(1000 * max(checked_s, default=0.0))
 
 
 def variant_for(part: str, space: Space) -> str:

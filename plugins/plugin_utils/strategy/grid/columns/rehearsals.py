@@ -80,7 +80,8 @@ class Replaced(_Rehearsal):
 
     def timetable(self, space: Space) -> Timetable:
         """Return the usual times, with enough writes before the backup."""
-        return super().timetable(space)._replace(before_ms=BEFORE_BACKUP_MS)
+        usual = super().timetable(space)
+        return usual._replace(before_ms=max(usual.before_ms, BEFORE_BACKUP_MS))
 
     def why_not_checked(self, cell: GridCell, space: Space) -> str:
         """Return also what to add for a host whose data is neither with its peers nor in a backup."""
