@@ -2,4 +2,4 @@
 - name: Deploy the forum
   hosts: forum
   become: true
-  roles: [database, web, mail]
+  roles: [database, web, mail, restarts]
