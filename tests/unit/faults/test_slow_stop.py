@@ -84,7 +84,10 @@ def test_a_stop_that_systemd_has_not_begun_is_no_effect(node, program, state):
     fault = node.apply(program)
     node.state = state
     evidence = fault.evidence()
-    assert not evidence["effective"] and "stopping" not in evidence
+    assert not evidence["effective"]
+    # A stop that waits for other units proves nothing, but the grid repeats its cell with a longer fault.
+    is_waiting = state == {**RUNNING, "Job": "7"} and program is not STOPPED
+    assert evidence.get("stopping", []) == ([UNIT] if is_waiting else [])
 
 
 @pytest.mark.parametrize("program", [STOPPED, STOPPED_BY_SYSTEMD, RESTARTED])

@@ -295,9 +295,9 @@ def test_a_crash_fails_the_run_with_the_lines_before_it(tmp_path):
     assert results.reasons[0].endswith("die") and "\x1b" not in results.reasons[0]
 
 
-def test_a_run_of_an_earlier_release_keeps_its_note_on_an_error(tmp_path):
+def test_a_stored_run_fails_for_an_error_without_any_fault(tmp_path):
     results = judge(stored_run(tmp_path, {"n2": {**NOTHING, "exits": [ended(**status(1))]}}))
-    assert (results.verdict, results.notes) == ("pass", ["db on n2 exited with status 1 at 11.0 s."])
+    assert (results.verdict, [(one.node, one.is_error) for one in results.exits]) == ("fail", [("n2", True)])
 
 
 @pytest.mark.parametrize(
