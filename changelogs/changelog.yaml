@@ -2325,3 +2325,129 @@ releases:
     fragments:
       - whole-grids.yml
     release_date: '2027-01-05'
+  0.34.0:
+    changes:
+      breaking_changes:
+        - A grid in which no fault could be judged ends with the status 11.
+        - 'A replaced host whose playbooks fail, or that does not rejoin its peers,
+          is a finding. If its peers refuse it, as etcd''s do without ``member add``,
+          and no ``deploy`` step is given, the cell is not checked. To replace no
+          host, write ``rehearse: {replacement: false}``.'
+        - A run of a URL without any fault fails if over 1 % of the requests do. To
+          allow more, set ``error_rate`` in its ``success_criteria``.
+        - 'A server that exits with an error while no fault is active fails its run,
+          even if it is restarted. To accept that, write ``allowed_crashes: [{by:
+          STATUS}]`` in ``system.yml``.'
+        - 'A unit of a twin''s playbooks that has failed after the deployment is a
+          finding of the grid, and ``testbed status`` calls the twin degraded. If
+          the seal or the container is the cause, its cell is not checked. Repair
+          the unit, or name it in ``system.yml``, as in ``left_out: {web/mailer: REASON}``.'
+        - 'An HTTP load uses new and kept connections in turn, as ``connections: both``
+          did. To keep the old behaviour, write ``connections: new``. On attached
+          hosts, ``testbed up`` asks for your consent again.'
+        - Before a twin's playbooks run, its hosts return to their last good state
+          if a run has used them, or if the last deployment was interrupted or has
+          failed with other files. Put what you have changed by hand into a playbook.
+        - Every service that a twin's playbooks leave running is tested, even if no
+          tier lists it. If you have removed one from ``units`` on purpose, add it
+          to ``left_out``.
+        - 'On a site or a Compose application, a unit that stays down after a crash
+          fails the run, also without ``restarts: true``. A list or ``false`` under
+          ``restarts`` has no effect there. Give the unit a restart policy, or name
+          it under ``may_stay_down``.'
+        - The ``junit.xml`` of a grid has a test case for each cell, instead of one
+          for each finding. A failed case has the text of its findings.
+        - 'The containers of a Compose application follow their restart policies at
+          boot too, and ``on-failure:N`` gives up after N restarts. Give each service
+          ``restart: unless-stopped``, or name it under ``may_stay_down``.'
+        - 'The grid of a twin rehearses its jobs, its certificates and the loss of
+          a host by default. To turn that off, write ``rehearse: false`` in ``system.yml``.'
+        - The grid's ``cold start`` loses what the hosts have not synced, and the
+          new column ``power cut`` does that to one host of each kind. So a database
+          with ``fsync=off`` fails. If your store syncs only now and then on purpose,
+          set ``longest_loss``.
+        - Without ``longest_outage``, a site or a Compose application fails if an
+          outage outlasts a fault of two minutes. A tier of one host, and a site after
+          a cold start, must serve again within two minutes.
+        - '``longest_outage`` holds for every fault on one host, such as a full disk,
+          a cut from the peers or a boot without network, and for the renewal of certificates.
+          Fix what the grid shows, or list the tier under ``outage.exempt``.'
+        - '``testbed run`` inherits the ``longest_outage`` of ``system.yml`` for faults
+          on one host, and so does each episode of a search. To allow more in one
+          scenario, write ``outage: {longest: 30s}``.'
+        - '``testbed up``, and a test that deploys a change, stop with status 13 and
+          the cause if the twin''s load does not succeed afterwards. Correct the site,
+          or the ``load``.'
+      bugfixes:
+        - A cell no longer passes while a unit is still stopping, and that stop no
+          longer disturbs the next cell. The grid repeats the cell with a fault that
+          outlasts the stop.
+        - A cell writes for longer than ``longest_loss`` before its fault. That limit
+          used to excuse the loss of all its writes.
+        - A change to a dot file in a role's ``files/`` or ``templates/`` causes a
+          deployment.
+        - A container's files have the device number of their folders, so ``du -x``,
+          ``os.path.ismount`` and ``ansible.posix.mount`` work as on a server. A running
+          twin gets this with its next reset.
+        - A repeated ``testbed up`` runs the handlers that a failed one has lost.
+        - A server that sends status 408 as it closes an idle connection no longer
+          fails a request.
+        - A service such as ``cloud-api`` is no longer taken for a part of the base
+          system.
+        - A step of a rehearsal whose command does not end makes its cell inconclusive.
+          It was not checked.
+        - A test no longer uses an outdated deployment of a twin. Every file that
+          Ansible has read counts, including dot files, linked roles, collections,
+          plugins and an application's sources. Each twin is deployed once more after
+          the upgrade.
+        - A timer's job that requires a service that fails is a finding. It was not
+          checked.
+        - After a failed or killed ``testbed up``, ``testbed status`` no longer calls
+          the twin healthy.
+        - grid - a balancer that runs again and answers 503 no longer gets the finding
+          that its floating address does not move. The finding leads to the units
+          behind it.
+        - grid - a certificate that is named like its host keeps its whole name, and
+          no two findings have the same title.
+        - grid - a fix can be tried with a reboot of a host that is slow to shut down,
+          as with most containers.
+        - grid - if a scheduled job or a playbook's task ends a service, reboots a
+          host or begins an outage, the finding names that job or task, and logrotate's
+          hook. It used to offer a restart policy, or name no place.
+        - grid - the line ``log`` of a finding no longer quotes other units, or messages
+          that a unit also logs at a good start.
+      major_changes:
+        - A cell of the grid has passed, has failed, or was not checked, with the
+          reason. The last line counts all three. An accepted failure, and an exempt
+          outage over the limit, are not checked.
+      minor_changes:
+        - A finding says so if ``longest_outage`` is still the one that ``testbed
+          new`` has guessed.
+        - A host that is not replaced for lack of a restore has a cell that is not
+          checked, with the line to add.
+        - A load can have its own ``longest_loss``, and with ``only_data`` its failed
+          requests are no outage. ``loads`` can stand beside ``load``.
+        - A replaced host without a backup passes if it returns, even if no load checks
+          its data.
+        - A unit that no request reaches shows its own return instead of an outage
+          of 0 s.
+        - For a Compose application, ``testbed new`` writes ``longest_outage`` and
+          ``single_points``.
+        - The first ``testbed up`` of a twin logs in to each database and broker with
+          the site's own variables, and writes a load for it, with a ``longest_loss``
+          that fits its settings. For an existing twin, add the line in "A load for
+          each store" of ``docs/reference/loads.md`` to ``system.yml``, and run ``testbed
+          up``.
+        - grid - all units that stay down for want of a restart policy are one finding,
+          with one file of fixes. If a package turns restarts off on purpose, the
+          finding has the ``may_stay_down`` line that accepts it.
+      release_summary: A grid is green only if the site has survived. Several defaults
+        are stricter, also for existing files; ``docs/reference/upgrading.md`` lists
+        them with their steps.
+    fragments:
+      - compose-and-loads.yml
+      - deployments.yml
+      - grid-faults.yml
+      - three-colours.yml
+      - true-causes.yml
+    release_date: '2027-01-05'
