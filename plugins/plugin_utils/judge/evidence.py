@@ -131,7 +131,7 @@ class RunEvidence:
     @cached_property
     def holdings(self) -> list[Holding]:
         """Who held each floating address, and when."""
-        return holdings_of(self.plan, self.records.ledger, self.faults)
+        return holdings_of(self.plan, self.records, self.faults)
 
     @property
     def was_never_answered(self) -> bool:

@@ -12,11 +12,11 @@ from typing import NamedTuple
 from pydantic import BaseModel
 
 from ...module_utils.checks.floating import HOLDS
-from ..records.ledger_entry import Entry
 from ..records.outage import Holding
 from ..records.plan import Plan
 from ..records.plan_faults import PlannedFault
 from ..records.results import JudgedFault
+from ..records.run_records import RunRecords
 from .outage_periods import Period
 
 
@@ -35,14 +35,17 @@ class Overlap(NamedTuple):
     period: Period
 
 
-def holdings_of(plan: Plan, ledger: Sequence[Entry], faults: Sequence[JudgedFault]) -> list[Holding]:
+def holdings_of(plan: Plan, records: RunRecords, faults: Sequence[JudgedFault]) -> list[Holding]:
     """Return the periods in which each node had an address; raises ValueError for a damaged record."""
-    changes = [_Change.model_validate(entry) for entry in ledger if entry.get("event") == HOLDS]
+    changes = [_Change.model_validate(entry) for entry in records.ledger if entry.get("event") == HOLDS]
     for fault in faults:  # a node without power cannot report that it has lost its addresses
         planned = plan.fault(fault.id)
         for node, evidence in fault.evidence.nodes.items():
             if planned.kind.boots(planned.params) and evidence.applied_s is not None:
                 changes.append(_Change(node=node, t_s=evidence.applied_s, addresses=[]))
+    replaced_s = records.rehearsal.replaced_s if records.rehearsal else None
+    if plan.replacement and replaced_s is not None:  # nor can one that is replaced
+        changes += [_Change(node=node, t_s=replaced_s, addresses=[]) for node in plan.replacement.targets]
     holdings: list[Holding] = []
     current: dict[str, dict[str, Holding]] = {node: {} for node in plan.hosts}
     for change in sorted(changes, key=lambda change: change.t_s):

@@ -28,6 +28,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules.com
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.columns import Columns
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage import Outage
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan_faults import PlannedRehearsal
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.rehearsal import Rehearsal
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import (
     FaultEvidence,
     JudgedFault,
@@ -270,8 +272,8 @@ def holds(node, at_s, *addresses):
     return {"event": "holds", "node": node, "t_s": at_s, "addresses": list(addresses)}
 
 
-def on_two_holders(plan, ledger, node="app-1"):
-    evidence = RunEvidence(plan, RunRecords(plan, ledger=ledger))
+def on_two_holders(plan, ledger, node="app-1", rehearsal=None):
+    evidence = RunEvidence(plan, RunRecords(plan, ledger=ledger, rehearsal=rehearsal))
     evidence.faults = applied(plan, node)
     evidence.aborted = None
     return [(one.verdict, one.summary) for one in floating_addresses.judge(evidence)]
@@ -313,6 +315,15 @@ def test_two_holders_that_only_the_heal_of_a_crash_has_ended_in_time_do_not_pass
 def test_a_node_without_power_holds_nothing():
     off = {"id": "hit", "type": "power", "action": "off", "nodes": ["app-1"], "at": "4s", "for": "8s"}
     assert on_two_holders(plan_with(fault=off), TAKEN_OVER) == []
+
+
+@pytest.mark.parametrize(("replaced", "verdicts"), [("app-1", []), ("queue", ["fail"])])
+def test_a_node_that_is_replaced_holds_nothing(replaced, verdicts):
+    plan = plan_with()
+    plan.faults[0].targets = [replaced]
+    plan.faults[0].rehearsal = PlannedRehearsal(kind="replacement", deploy={"limit_s": 60})
+    rehearsal = Rehearsal(fault="hit", from_s=4, replaced_s=6)
+    assert [verdict for verdict, _summary in on_two_holders(plan, TAKEN_OVER, "queue", rehearsal)] == verdicts
 
 
 def test_without_the_criterion_two_holders_are_a_note():

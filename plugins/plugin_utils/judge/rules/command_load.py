@@ -60,7 +60,7 @@ def command_problems(plan: Plan, records: RunRecords, faults: Sequence[JudgedFau
     """Yield why the commands did not test the system; raises ValueError for a damaged record."""
     reports = [_Report.model_validate(own) for own in records.load]
     sent_s = [at_s for report in reports for at_s in report.sent_s]
-    for address in {holding.address for holding in holdings_of(plan, records.ledger, faults)}:
+    for address in {holding.address for holding in holdings_of(plan, records, faults)}:
         sent_s += [at_s for report in reports for at_s in report.sent_elsewhere_s.get(address, ())]
     main = [each for each in records.operations if each.phase == "main"]
     clients = {operation.client for operation in main if operation.answered}
