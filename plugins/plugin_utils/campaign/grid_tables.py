@@ -210,7 +210,7 @@ def marks(grid: GridResults) -> Iterator[str]:
     if CellState.FAILED_ONCE in states:
         yield FAILED_ONCE
     if CellState.NOT_CHECKED in states:
-        yield "○: the cell was not checked, for the reason above."
+        yield "○: the cell was not checked."
     for kind, meaning in FAILURES.items():
         if any(kind in cell.kinds for cell in grid.cells):
             yield f"{Kind(kind).short_words}: {meaning}."
