@@ -6,7 +6,8 @@ description: >-
   0.5 to 2 seconds. One node is cut off for ten seconds.
 system: foundation
 # A write crosses up to four slow links: to the leader, to a majority and back, and to its node. Every timer allows for that.
-options: {request_timeout: 9s, detect_after: 15s, safe_after: 20s, election_timeout: 2500ms}
+# Without `slow_link`, the verdict would depend on whether etcd's leader happens to be a slow node.
+options: {request_timeout: 9s, detect_after: 15s, safe_after: 20s, election_timeout: 2500ms, slow_link: 250ms}
 seed: 1
 duration: 45s
 

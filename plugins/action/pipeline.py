@@ -14,13 +14,13 @@ from ansible.utils.display import Display
 from ansible.vars.manager import VariableManager
 
 from ..plugin_utils.ansible_adapter import main_process
-from ..plugin_utils.ansible_adapter.conclude import STATUS_OF_VERDICT, write_summary
+from ..plugin_utils.ansible_adapter.conclude import write_summary
 from ..plugin_utils.ansible_adapter.controller_action import ControllerAction
 from ..plugin_utils.ansible_adapter.erasing import confirm_erasing
 from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
 from ..plugin_utils.ansible_adapter.provider_faults import lab_of
 from ..plugin_utils.cluster.description import parse_cluster
-from ..plugin_utils.inputs.exit_status import ExitStatus
+from ..plugin_utils.inputs.exit_status import STATUS_OF_VERDICT, ExitStatus
 from ..plugin_utils.inputs.source_file import read_source
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.pipeline import plan

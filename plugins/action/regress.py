@@ -12,10 +12,11 @@ from ..plugin_utils.ansible_adapter.campaign_action import CampaignAction
 from ..plugin_utils.campaign import regress
 from ..plugin_utils.campaign.comparing import comparison_of
 from ..plugin_utils.campaign.episode import LabUnusable
+from ..plugin_utils.inputs.exit_status import STATUS_OF_VERDICT
 from ..plugin_utils.inputs.validation import InputError
+from ..plugin_utils.records.judgement import gravest
 from ..plugin_utils.strategy.findings.comparison import FEWEST_RUNS, MOST_RUNS
 from ..plugin_utils.strategy.findings.regression import Regression
-from ..plugin_utils.suites.outcome import VERDICTS
 
 
 class ActionModule(CampaignAction):
@@ -43,7 +44,7 @@ class ActionModule(CampaignAction):
         if self._task.check_mode:
             return {"changed": False}
         self.confirm_erasing()
-        folder, statuses = self.new_folder("regress"), dict(VERDICTS)
+        folder, statuses = self.new_folder("regress"), dict(STATUS_OF_VERDICT)
         work = regress.Regressions(chosen, folder, self.live)
         with self.labs(folder, chosen[0].data) as labs:
             if objections := labs.check({each.name: each.data for each in chosen}):
@@ -57,7 +58,7 @@ class ActionModule(CampaignAction):
                 statuses["unknown"] = error.status
         work.publish(left_out, self.inventory_option)
         verdicts = [each.verdict for each in chosen]
-        verdict = min(verdicts, key=list(VERDICTS).index)
+        verdict = gravest(verdicts)
         return {
             "changed": True,
             "failed": verdict != "pass",

@@ -26,7 +26,7 @@ from ..plugin_utils.ansible_adapter.controller_action import ControllerAction
 from ..plugin_utils.ansible_adapter.erasing import ALLOWED, confirm_erasing
 from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
 from ..plugin_utils.ansible_adapter.suite_engine import WAITS_FOR_ROLES, engine_runner
-from ..plugin_utils.inputs.exit_status import ExitStatus
+from ..plugin_utils.inputs.exit_status import STATUS_OF_VERDICT, ExitStatus
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.records import run_folder
 from ..plugin_utils.records.run_records import write_json
@@ -175,7 +175,7 @@ def _finish(runs_dir, chosen, runs, child):
     write_json(folder / "suite.json", record)
     write_text(folder / "suite.md", suite.markdown(record))
     child.display(f"\n{suite.table(record)}\n\nsuite  {os.path.relpath(folder / 'suite.md')}")
-    status = outcome.VERDICTS[record["verdict"]]
+    status = STATUS_OF_VERDICT[record["verdict"]]
     return {
         "changed": True,
         "failed": status != ExitStatus.PASS,

@@ -51,3 +51,12 @@ seealso:
 author: Foundation Testbed contributors (@foundation)
 version_added: 0.2.0
 """
+
+    MAX_DOWN = r"""
+options:
+  max_down:
+    description:
+      - Most hosts of the play that may be out of service at once; a fault that takes down more is refused.
+        By default the cluster's C(partition_tolerance).
+    type: int
+"""

@@ -92,6 +92,8 @@ class Fault:
     variants: ClassVar[Sequence[Variant]] = ()
     # Its columns in the grid of an application.
     cells: ClassVar[Sequence[Cell]] = ()
+    # The node's state for the report: partitioned, impaired, down, paused, pressured, damaged.
+    node_state: ClassVar[str] = "damaged"
     # Whether its effect survives a reboot of the node.
     survives_reboot: ClassVar[bool] = False
     # Whether a node that boots applies it again before any server starts; needs `lead_s` and `lapses`.
@@ -102,6 +104,8 @@ class Fault:
     probe_needs: ClassVar[str] = NODE
     disables: ClassVar[Collection[str]] = ()
     # Whether a node that it takes down counts as up from its end, and not only some seconds later.
+    restarts_unaided: bool = False
+    """Whether `recovered` has seen its units go on waiting for their own restart, in spite of the heal."""
     back_at_once: ClassVar[bool] = False
     # Whether only `revert` ends it: nothing of it expires at the planned end.
     lasts_until_reverted: ClassVar[bool] = False
@@ -226,10 +230,10 @@ class Fault:
         """Whether it reboots its nodes, which ends other faults there early."""
         return False
 
-    @staticmethod
-    def node_becomes(params: Mapping[str, Any]) -> str:
-        """Return the node's state for the report: partitioned, impaired, down, paused, pressured, damaged."""
-        return "damaged"
+    @classmethod
+    def node_becomes(cls, params: Mapping[str, Any]) -> str:
+        """Return the `node_state` for these parameters."""
+        return cls.node_state
 
     @staticmethod
     def happened(params: Mapping[str, Any], nodes: str, were: str) -> str:
@@ -339,6 +343,25 @@ class Fault:
 
     async def recovered(self) -> bool:
         """Whether the node has recovered after the revert; runs in the agent's event loop."""
+        return True
+
+
+class FailingStorage(Fault):
+    """A fault under which writes may fail or take very long."""
+
+    @staticmethod
+    def inexcusable_signals(program: Mapping[str, Any]) -> Collection[str]:
+        """Return the signals that no failing write explains."""
+        return ERRORS_BESIDE_IO
+
+    @staticmethod
+    def excuses_exit(program: Mapping[str, Any], unit: str) -> bool:
+        """Return True: a server may give up if it cannot write, or if its data is damaged."""
+        return True
+
+    @staticmethod
+    def excuses_log_errors(params: Mapping[str, Any]) -> bool:
+        """Return True: writes may fail."""
         return True
 
 

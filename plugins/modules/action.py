@@ -13,7 +13,9 @@ description:
   - Runs one of the C(actions) in the system's system.yml, such as a snapshot or a restart.
   - At the end, a command that still runs is killed, the action's C(undo) runs, and the services
     that it has stopped are started.
-extends_documentation_fragment: foundation.testbed.fault_module
+extends_documentation_fragment:
+  - foundation.testbed.fault_module
+  - foundation.testbed.fault_module.max_down
 options:
   name:
     description:
@@ -24,11 +26,6 @@ options:
     description:
       - 'Only for a playbook: runs it a second time if it has changed something. Default: C(false).'
     type: bool
-  max_down:
-    description:
-      - Most hosts of the play that may be out of service at once; a fault that takes down more is
-        refused. By default the cluster's C(partition_tolerance).
-    type: int
 """
 
 EXAMPLES = r"""

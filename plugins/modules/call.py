@@ -16,7 +16,9 @@ description:
     the fault ends, and is then reset. C(reset) ends it at once, before the request arrives.
   - C(delay_reply) holds the reply for O(delay). C(kill_caller) sends SIGKILL to the node's services
     instead of the reply. What ran before runs again at the end.
-extends_documentation_fragment: foundation.testbed.fault_module
+extends_documentation_fragment:
+  - foundation.testbed.fault_module
+  - foundation.testbed.fault_module.max_down
 options:
   action:
     description:
@@ -59,11 +61,6 @@ options:
       - 'Only for C(kill_caller): the services to kill. Default: those of the node''s systems.'
     type: list
     elements: str
-  max_down:
-    description:
-      - Most hosts of the play that may be out of service at once; a fault that takes down more is
-        refused. By default the cluster's C(partition_tolerance).
-    type: int
 """
 
 EXAMPLES = r"""

@@ -17,16 +17,12 @@ description:
   - The checks create objects with unique names. Some of them stay in the services (an auction cannot be
     deleted), so the task reports a change.
 version_added: 0.2.0
-extends_documentation_fragment: foundation.testbed.own_module
+extends_documentation_fragment: foundation.testbed.node_module
 attributes:
   check_mode:
     description: Reads and checks the contracts, without contacting a service.
     support: partial
 options:
-  testbed_id:
-    description: Name of the testbed. The module refuses any host that is not enrolled in it.
-    type: str
-    required: true
   systems:
     description: Systems that the node runs. Those without a contract are skipped.
     type: list

@@ -15,7 +15,9 @@ description:
   - C(trace) only lists the points. C(kill_before) and C(kill_after) send SIGKILL to the services.
     C(stall) holds the call for O(delay), and C(fail) makes it return O(error).
   - With O(point=any), it acts at the first untried point, restarts the services, and goes on.
-extends_documentation_fragment: foundation.testbed.fault_module
+extends_documentation_fragment:
+  - foundation.testbed.fault_module
+  - foundation.testbed.fault_module.max_down
 options:
   action:
     description:
@@ -90,11 +92,6 @@ options:
         in which they come. Without C(as leader), any role matches.'
     type: list
     elements: str
-  max_down:
-    description:
-      - Most hosts of the play that may be out of service at once; a fault that takes down more is
-        refused. By default the cluster's C(partition_tolerance).
-    type: int
 """
 
 EXAMPLES = r"""

@@ -14,7 +14,9 @@ description:
     end, even if the controller dies.
   - Needs nodes of the container provider with their own disk (resource limit C(disk)), and root
     on the machine that runs them.
-extends_documentation_fragment: foundation.testbed.fault_module
+extends_documentation_fragment:
+  - foundation.testbed.fault_module
+  - foundation.testbed.fault_module.max_down
 options:
   action:
     description:
@@ -27,11 +29,6 @@ options:
   iops:
     description:
       - The reads per second, and the writes per second, that the disk does. Required for C(slow).
-    type: int
-  max_down:
-    description:
-      - Most hosts of the play that may be out of service at once; a fault that takes down more is
-        refused. By default the cluster's C(partition_tolerance).
     type: int
 """
 

@@ -14,7 +14,9 @@ description:
     write and delete. The filler files are in one folder at the root of that file system.
   - Refused if the node does not have the file system to itself, as in a container without a disk
     limit.
-extends_documentation_fragment: foundation.testbed.fault_module
+extends_documentation_fragment:
+  - foundation.testbed.fault_module
+  - foundation.testbed.fault_module.max_down
 options:
   target:
     description:
@@ -34,11 +36,6 @@ options:
       - 'Any path on the file system to fill. Default: the data folder of the node''s system, or
         else C(/var/lib).'
     type: str
-  max_down:
-    description:
-      - Most hosts of the play that may be out of service at once; a fault that takes down more is
-        refused. By default the cluster's C(partition_tolerance).
-    type: int
 """
 
 EXAMPLES = r"""

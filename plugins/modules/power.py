@@ -15,7 +15,9 @@ description:
   - C(crash) cuts the power and switches it on again at once. C(off) cuts it at the start and switches
     it on at the end. C(reboot) shuts the node down and boots it, like C(systemctl reboot).
   - C(panic) is refused on containers, which share the host's kernel.
-extends_documentation_fragment: foundation.testbed.fault_module
+extends_documentation_fragment:
+  - foundation.testbed.fault_module
+  - foundation.testbed.fault_module.max_down
 options:
   action:
     description:
@@ -37,11 +39,6 @@ options:
       - Sync the disk before the run even right after a reset; other runs always do.
     type: bool
     default: false
-  max_down:
-    description:
-      - Most hosts of the play that may be out of service at once; a fault that takes down more is
-        refused. By default the cluster's C(partition_tolerance).
-    type: int
 """
 
 EXAMPLES = r"""

@@ -20,7 +20,9 @@ description:
   - C(pids) uses up tasks until only O(left) more can start.
   - C(descriptors) lowers the open-file limit of O(unit)'s processes to the number they have open.
   - C(oom) makes the kernel kill the main process of O(unit).
-extends_documentation_fragment: foundation.testbed.fault_module
+extends_documentation_fragment:
+  - foundation.testbed.fault_module
+  - foundation.testbed.fault_module.max_down
 options:
   resource:
     description:
@@ -63,11 +65,6 @@ options:
       - 'Only for C(descriptors) and C(oom): the service to hit. Default: the first one of the node''s
         system.'
     type: str
-  max_down:
-    description:
-      - Most hosts of the play that may be out of service at once; a fault that takes down more is
-        refused. By default the cluster's C(partition_tolerance).
-    type: int
 """
 
 EXAMPLES = r"""

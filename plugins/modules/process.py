@@ -13,7 +13,8 @@ description:
   - Acts on the processes of services, or on those whose command line matches a pattern. By default
     it acts on the services of the node's systems.
   - A container of Docker or Podman is hit with the service that waits for it. Any other is a service
-    of its own, such as C(shop-api.docker).
+    of its own, such as C(shop-api.docker). So is a program under supervisor, such as C(worker.supervisor),
+    and the service of a user who lingers, such as C(web.app.user).
   - What ran before runs again at the end, except processes found by O(pattern) that belong to no
     service. PID 1, ssh, dbus, and the services of systemd and the testbed are never touched.
   - C(kill) sends SIGKILL and C(terminate) SIGTERM, once, at the start. The service's own supervision
@@ -22,7 +23,9 @@ description:
   - C(pause) stops all processes with SIGSTOP until the end, including new ones.
   - C(restart) is C(systemctl restart). C(crash_loop) sends SIGKILL at every O(interval) until the
     end.
-extends_documentation_fragment: foundation.testbed.fault_module
+extends_documentation_fragment:
+  - foundation.testbed.fault_module
+  - foundation.testbed.fault_module.max_down
 options:
   action:
     description:
@@ -61,11 +64,6 @@ options:
     description:
       - 'Only for C(crash_loop): the time between two kills. Default: C(1s).'
     type: str
-  max_down:
-    description:
-      - Most hosts of the play that may be out of service at once; a fault that takes down more is
-        refused. By default the cluster's C(partition_tolerance).
-    type: int
 """
 
 EXAMPLES = r"""

@@ -14,7 +14,9 @@ description:
     through a bind mount on itself.
   - Paths that the node or the testbed needs, such as C(/etc) and C(/usr), are refused.
   - C(slow), C(errors) and C(lost_writes) are refused; the message names the fault that does each.
-extends_documentation_fragment: foundation.testbed.fault_module
+extends_documentation_fragment:
+  - foundation.testbed.fault_module
+  - foundation.testbed.fault_module.max_down
 options:
   action:
     description:
@@ -65,11 +67,6 @@ options:
       - A service to stop before the change and to start after it, and again for the revert. Not
         ssh, dbus, C(systemd-*) or the testbed's own.
     type: str
-  max_down:
-    description:
-      - Most hosts of the play that may be out of service at once; a fault that takes down more is
-        refused. By default the cluster's C(partition_tolerance).
-    type: int
 """
 
 EXAMPLES = r"""

@@ -157,6 +157,7 @@ consoles:
   type: dict
 """
 
+from dataclasses import asdict
 from pathlib import Path
 from typing import Optional
 
@@ -169,7 +170,7 @@ from ..module_utils.lab.paths import LabPaths
 from ..module_utils.vms import libvirt
 from ..module_utils.vms.boot_image import ImageBoot, OwnImage
 from ..module_utils.vms.guest_speed import overload_warning
-from ..module_utils.vms.vm import VmLab, as_answer, plan
+from ..module_utils.vms.vm import VmLab, plan
 
 
 def planned(lab: VmLab, params: dict, check_mode: bool) -> dict:
@@ -185,7 +186,7 @@ def planned(lab: VmLab, params: dict, check_mode: bool) -> dict:
         "warnings": decision.warnings,
         "standing": bool(present),
         "known_hosts": known_hosts,
-        **as_answer(change),
+        **asdict(change),
     }
 
 

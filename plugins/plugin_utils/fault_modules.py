@@ -48,15 +48,7 @@ evidence:
   type: dict
 """
 '''
-MAX_DOWN = {
-    "max_down": {
-        "description": [
-            "Most hosts of the play that may be out of service at once; a fault that takes down more is "
-            "refused. By default the cluster's C(partition_tolerance)."
-        ],
-        "type": "int",
-    }
-}
+FRAGMENT = "foundation.testbed.fault_module"
 
 
 def fault_module(kind: str) -> str:
@@ -67,8 +59,10 @@ def fault_module(kind: str) -> str:
         "module": kind,
         "short_description": fault.title,
         "description": list(fault.about),
-        "extends_documentation_fragment": "foundation.testbed.fault_module",
-        "options": {**options, **(MAX_DOWN if fault.may_take_down() else {})},
+        "extends_documentation_fragment": [FRAGMENT, f"{FRAGMENT}.max_down"]
+        if fault.may_take_down()
+        else FRAGMENT,
+        "options": options,
     }
     return TEMPLATE.format(kind=kind, documentation=_yaml(documentation), examples=_examples(kind, fault))
 
@@ -98,7 +92,7 @@ def _has_action(module: str) -> bool:
 
 
 def _takes_testbed_id(module: str) -> bool:
-    marks = ("\n  testbed_id:\n", "foundation.testbed.node_module", "foundation.testbed.fault_module")
+    marks = ("\n  testbed_id:\n", "foundation.testbed.node_module", FRAGMENT)
     return any(mark in module for mark in marks)
 
 

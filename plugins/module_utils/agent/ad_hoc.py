@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import json
 import socket
 import subprocess
 import time
@@ -16,9 +15,11 @@ from ..linux.files import Lines
 from ..paths import AD_HOC_PREFIX, run_dir, run_of_unit, unit_name
 from ..run_clock import TOO_LATE, iso
 from ..values import text
+from ..waiting import wait_until
 from .claim import claimed
 from .enrolment import enrolled_in
 from .heal import active_units
+from .ledger import first_entries
 from .preflight import missing_consent, objections
 from .problems import TaskFailed
 from .recover import read_program
@@ -110,7 +111,7 @@ def _begin(own: Answer, wait_s: float) -> Answer:
         }  # fmt: skip
         with claimed(run):
             start_unit(program)
-        entries = _first_entries(run, time.monotonic() + ahead_s + wait_s)
+        entries = _first_entries(run, ahead_s + wait_s)
         problem = entries.get("error", {}).get("message")
         if problem is None:
             until = iso(start_wall_ns + int(own["end_s"] * 1e9))
@@ -126,17 +127,11 @@ def _evidence(entries: Mapping[str, Answer]) -> Answer:
     return {key: value for key, value in evidence.items() if key not in internal}
 
 
-def _first_entries(run: str, deadline: float) -> dict[str, Answer]:
+def _first_entries(run: str, timeout_s: float) -> dict[str, Answer]:
     """Wait until the fault is in place or has failed; returns the ledger's first entry of each event."""
     path = run_dir(run) / "ledger.jsonl"
-    while time.monotonic() < deadline:
-        lines = path.read_text(encoding="utf-8").splitlines() if path.exists() else []
-        entries: dict[str, Answer] = {}
-        for entry in map(json.loads, lines):
-            entries.setdefault(entry["event"], entry)
-        if {"error", "evidence", "record"} & set(entries):
-            return entries
-        time.sleep(0.05)
+    if wait_until(lambda: {"error", "evidence", "record"} & set(first_entries(path)), timeout_s):
+        return first_entries(path)
     _stop(run)
     raise TaskFailed("the fault was not in place in time and was reverted", run=run)
 

@@ -9,12 +9,12 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..linux.tools import add_system_tools
-from ..values import parse_run_name, parse_testbed_id
+from ..values import parse_testbed_id
 from .enrolment import NotEnrolled, require
 
 
 def testbed_module(argument_spec: dict[str, Any], **options: Any) -> AnsibleModule:
-    """Return a module with the argument `testbed_id`; fails if that, or the argument `run`, is invalid.
+    """Return a module with the argument `testbed_id`; fails if that is invalid.
 
     `options` are further arguments of AnsibleModule. The module must support check mode.
     """
@@ -24,12 +24,10 @@ def testbed_module(argument_spec: dict[str, Any], **options: Any) -> AnsibleModu
         **options,
     )
     add_system_tools()
-    for key, parse in (("testbed_id", parse_testbed_id), ("run", parse_run_name)):
-        if module.params.get(key) is not None:
-            try:
-                parse(module.params[key])
-            except ValueError as error:
-                module.fail_json(msg=f"{key}: {error}")
+    try:
+        parse_testbed_id(module.params["testbed_id"])
+    except ValueError as error:
+        module.fail_json(msg=f"testbed_id: {error}")
     return module
 
 

@@ -12,16 +12,13 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ..checks.command_load import SavedCommands
 from ..checks.system import client_module, warm_up
-from ..checks.url_load import generator_class
 from ..linux.parent_death import die_with_parent
-from ..load.hidden_parts import with_whole_url
 from ..load.main import resume_run
 from ..load.saved_state import read_state
-from .checking import Notes
+from .generator import command_load
 from .helpers import fork
-from .recover import ledger_of, read_program
+from .recover import read_program
 from .unit import SLACK_S, plan_end_s
 
 
@@ -43,7 +40,8 @@ def resume_load(folder: Path, generator: str) -> None:
     if state is None:
         return
     if "command" in wanted:
-        status = _resume_commands(folder, program, wanted, state)
+        load = command_load(folder, program, wanted, state.summary["history"])
+        status = asyncio.run(load.run_again(state))
     else:
         for group in wanted["clients"]:
             warm_up(wanted["system"], group["endpoints"], group.get("options"))
@@ -76,17 +74,6 @@ def _open_state(folder: Path, wanted: dict[str, Any]) -> Any:
     if "locustfile" in wanted:  # nothing follows its load
         return None
     return read_state(folder, wanted["generator"])
-
-
-def _resume_commands(
-    folder: Path, program: dict[str, Any], wanted: dict[str, Any], saved: SavedCommands
-) -> int:
-    ledger = ledger_of(folder, program)
-    written = saved.summary["history"]
-    load = generator_class(wanted)(
-        with_whole_url(wanted), program["checks"], ledger.clock, folder, Notes(ledger).add, written
-    )
-    return asyncio.run(load.run_again(saved))
 
 
 def _be_generator(folder: Path, generator: str, limit_s: float) -> int:

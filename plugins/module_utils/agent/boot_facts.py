@@ -11,8 +11,7 @@ from itertools import starmap
 from pathlib import Path
 from typing import Any
 
-from ..linux import engine_containers, journal
-from ..linux.container_streams import log_lines
+from ..linux import hosted_units, journal
 from ..linux.container_units import booted_wall_s
 from .container_watch import as_in_journal
 from .site_survey import addresses
@@ -23,7 +22,7 @@ MAX_LINE_LENGTH = 1000
 MAX_NAMES = 1000
 
 
-def describe_boot(units: Sequence[str]) -> dict[str, Any]:
+def after_boot(check: bool, units: Sequence[str]) -> dict[str, Any]:
     """Return the last lines of some units since the boot, and the host's names and addresses."""
     return {
         "journals": {unit: _journal_of(unit) for unit in units},
@@ -33,8 +32,8 @@ def describe_boot(units: Sequence[str]) -> dict[str, Any]:
 
 def _journal_of(unit: str) -> list[str]:
     with contextlib.suppress(OSError):
-        if container := engine_containers.named([unit]).get(unit):
-            lines = log_lines(container, round(booted_wall_s() * 1e9), follows=False)
+        if hosted := hosted_units.named([unit]).get(unit):
+            lines = hosted.last_lines(round(booted_wall_s() * 1e9))
             text = b"".join(starmap(as_in_journal, deque(lines, MAX_LINES)))
         else:
             text = b"".join(journal.text_blocks(["--boot", f"--unit={unit}", f"--lines={MAX_LINES}"]))

@@ -16,6 +16,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
+from . import acme_clients
 from .enrolment import require_own_host
 
 MIN_BYTES = 400
@@ -25,7 +26,8 @@ SEARCH_S = 90.0
 FIRST_FOLDERS = ("/etc", "/root", "/home", "/opt", "/usr/local", "/srv", "/var")
 WITHOUT_CERTIFICATES = re.compile(
     r"/(proc|sys|dev|boot|tmp|lib\w*|s?bin|usr|snap|var/(cache|log|tmp|lib/(dpkg|apt|foundation-testbed)))"
-    r"|.*/(overlay2?|site-packages|node_modules|\.git|testbed-layers)"
+    r"|.*/(site-packages|node_modules|\.git|testbed-layers)"
+    r"|.*/(overlay2?|(fuse-)?overlayfs|io\.containerd\.[\w.]+)"  # the layers of images
 )
 OTHER_FILES = re.compile(
     r"\.(pyc?|[jt]s|php|so|html|css|png|jpe?g|svg|mo|rb|go|jar|class|gz|map|md|ibd|frm)$"
@@ -33,8 +35,6 @@ OTHER_FILES = re.compile(
 _PEM = re.compile(rb"-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]+)-----END CERTIFICATE-----")
 _PEM_IN_BASE64 = re.compile(rb"LS0tLS1CRUdJTiBDRVJUSUZJQ0FURS0tLS0t[\w+/=]+")
 """As Traefik stores a chain."""
-CERTBOT_SETTINGS = Path("/etc/letsencrypt/cli.ini")
-NO_RANDOM_SLEEP = "no-random-sleep-on-renew"
 
 
 def find_certificates(check: bool, issuer: str) -> dict[str, Any]:
@@ -45,34 +45,33 @@ def find_certificates(check: bool, issuer: str) -> dict[str, Any]:
         if time.monotonic() > deadline_s or len(found) >= MAX_FOUND:
             return {"found": found, "is_complete": False}
         with contextlib.suppress(OSError):
-            certificates = dict.fromkeys(certificates_in(path.read_bytes()))
+            content = path.read_bytes()
+            if b"\0" in content:  # a text of another length would ruin a database
+                continue
+            certificates = dict.fromkeys(certificates_in(content))
             found += [[str(path), _text(der)] for der in certificates if issuer.encode() in der]
     return {"found": found, "is_complete": True}
 
 
-def replace_certificates(check: bool, paths: list[str], replacements: dict[str, str]) -> dict[str, Any]:
-    """Swap certificates in place, so that owners, links and mounts stay; returns the files that had any."""
+def replace_certificates(
+    check: bool, paths: list[str], replacements: dict[str, str], older_s: dict[str, int]
+) -> dict[str, Any]:
+    """Swap certificates in place, so that owners, links and mounts stay; returns the files that had any.
+
+    `older_s` says for each certificate how much earlier its replacement ends.
+    """
     require_own_host()
     swaps = {base64.b64decode(old): base64.b64decode(new) for old, new in replacements.items()}
     changed = []
     for path in map(Path, paths):
         with contextlib.suppress(FileNotFoundError):
             content = path.read_bytes()
-            if not swaps.keys().isdisjoint(certificates_in(content)):
+            if old := next((der for der in certificates_in(content) if der in swaps), None):
                 path.write_bytes(with_replaced(content, swaps))
+                acme_clients.move_renewal(path, older_s[_text(old)])
                 changed.append(str(path))
-    _keep_certbot_awake()
+    acme_clients.keep_awake(paths)
     return {"paths": changed}
-
-
-def _keep_certbot_awake() -> None:
-    """Without a terminal, certbot waits for up to eight minutes before it renews."""
-    if CERTBOT_SETTINGS.parent.is_dir():
-        CERTBOT_SETTINGS.touch()
-        settings = CERTBOT_SETTINGS.read_text(encoding="utf-8", errors="replace")
-        if NO_RANDOM_SLEEP not in settings:
-            with CERTBOT_SETTINGS.open("a", encoding="utf-8") as file:
-                file.write(f"\n{NO_RANDOM_SLEEP} = true\n")
 
 
 def _small_files() -> Iterator[Path]:

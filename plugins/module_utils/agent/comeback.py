@@ -50,16 +50,15 @@ async def recover_from_outage(
 
     The step may be harmful to a server that is still starting, so only a failed unit ends the wait early.
     """
-    loop = asyncio.get_running_loop()
     await ledger.clock.until(from_s)
     deadline_s = ledger.clock.now_s() + wait_s
-    while not (await loop.run_in_executor(None, systems.status, system)).get("healthy"):
-        if await loop.run_in_executor(None, wake_once, ledger, units):
+    while not (await asyncio.to_thread(systems.status, system)).get("healthy"):
+        if await asyncio.to_thread(wake_once, ledger, units):
             continue
-        states = await loop.run_in_executor(None, service_units.show, units)
+        states = await asyncio.to_thread(service_units.show, units)
         if ledger.clock.now_s() >= deadline_s or any(state.active == "failed" for state in states):
             began_s = round(ledger.clock.now_s(), 6)
-            outcome = await loop.run_in_executor(None, _run, step)
+            outcome = await asyncio.to_thread(_run, step)
             ledger.write(
                 "recovery_step", system=system, began_s=began_s, command=step, outcome=outcome, in_run=True,
                 **_prospects(states),

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Follow the exits and the logs of this node's containers during a run.
+"""Follow the exits and the logs of this node's containers and other hosted units during a run.
 
 An engine forgets its events, and a container's log goes with the container. So the agent copies both to the
 run's folder as they come. Whatever has come since the agent ended is added when the run is collected.
@@ -19,12 +19,14 @@ from functools import partial
 from pathlib import Path
 from typing import Any, Optional
 
-from ..linux import container_streams, container_units, engine_containers, journal
+from ..linux import container_streams, container_units, engine_containers, hosted_units, journal
 from ..linux.container_streams import ENDED
 from ..linux.engine_containers import STARTERS, Container, engine_of
 from ..linux.files import Lines
+from ..linux.supervisor_config import is_program
 from ..log_end import gap_line
 from ..run_clock import RunClock
+from . import program_watch
 
 EVENTS = "container_events.jsonl"
 LOGS = "container_logs"
@@ -47,6 +49,7 @@ def follow(folder: Path, units: Sequence[str], clock: RunClock) -> None:
         partial(_note_events, folder, engine, own, clock, since_ns) for engine in set(map(engine_of, own))
     ]
     steps += [partial(_follow_log, folder, unit, since_ns) for unit in own]
+    steps += [partial(program_watch.copy_log, folder / LOGS, unit) for unit in units if is_program(unit)]
     for step in steps:
         threading.Thread(target=_repeat, args=(step,), daemon=True).start()
 
@@ -79,7 +82,8 @@ def exits(folder: Path, units: Sequence[str], clock: RunClock, since_s: float) -
     for engine in set(map(engine_of, own)):
         with contextlib.suppress(OSError):  # an exit that is missed shows as unrecorded
             _note_events(folder, engine, own, clock, clock.wall_ns(since_s), time.time_ns())
-    return [ended for ended in exits_in(Lines(folder / EVENTS).records()) if ended["at_s"] >= since_s]
+    ends = [*exits_in(Lines(folder / EVENTS).records()), *program_watch.exits(units, clock, since_s)]
+    return [ended for ended in ends if ended["at_s"] >= since_s]
 
 
 def exits_in(notes: Iterable[Note]) -> Iterator[dict[str, Any]]:
@@ -123,17 +127,13 @@ def _has(action: str, notes: Sequence[Note]) -> bool:
 
 
 def invocations(units: Sequence[str]) -> dict[str, str]:
-    """Return the id of the present run of each running container among some units."""
-    return {
-        unit: container.invocation
-        for unit, container in engine_containers.named(units).items()
-        if container.pid
-    }
+    """Return the id of the present run of each running hosted unit among some units."""
+    return {unit: hosted.invocation for unit, hosted in hosted_units.named(units).items() if hosted.pid}
 
 
 def is_explained(unit: str, before: Note, now: Note, ends: Sequence[Note]) -> bool:
-    """Return whether a container's end between two marks is known. Docker reports none at its own. Pure."""
-    starter = STARTERS[engine_of(unit)]
+    """Return whether a hosted unit's end between two marks is known. Docker reports none at its own."""
+    starter = STARTERS[engine_of(unit)] if engine_of(unit) else program_watch.starter_of(unit)
     has_exit = any(ended["unit"] == unit and ended["at_s"] >= before["t_s"] - STOP_LAG_S for ended in ends)
     return has_exit or before["running"].get(starter) != now["running"].get(starter)
 
@@ -164,8 +164,9 @@ def _time_of(line: bytes) -> int:
 
 
 def has_log(folder: Path, unit: str) -> bool:
-    """Return whether a unit is a container, or has been one during the run."""
-    return (folder / LOGS / unit).exists() or bool(engine_containers.named([unit]))
+    """Return whether a unit is a container or a program, or has been one during the run."""
+    is_known = engine_containers.named([unit]) or (is_program(unit) and hosted_units.named([unit]))
+    return (folder / LOGS / unit).exists() or bool(is_known)
 
 
 def log_of(folder: Path, unit: str, since_ns: int) -> Iterator[bytes]:
@@ -175,6 +176,8 @@ def log_of(folder: Path, unit: str, since_ns: int) -> Iterator[bytes]:
     try:
         if container:
             _copy_log(folder, container, since_ns, follows=False)
+        elif is_program(unit):
+            program_watch.copy_log(folder / LOGS, unit)
     except OSError:  # the copy has all lines of a container that has ended with its engine
         is_complete = not (container and container.pid)
     with (folder / LOGS / unit).open("rb") as file:

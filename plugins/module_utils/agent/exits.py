@@ -16,9 +16,9 @@ from itertools import takewhile
 from pathlib import Path
 from typing import Any
 
-from ..linux import journal, main_exits, memory_kills, service_units, unit_exits
-from ..linux.engine_containers import engine_of
+from ..linux import journal, main_exits, memory_kills, service_units, unit_exits, user_units
 from ..linux.files import Lines
+from ..linux.hosted_units import is_hosted
 from ..run_clock import RunClock
 from . import container_watch
 from .ledger import ASKED_AGAIN, Ledger
@@ -119,6 +119,10 @@ def _findings(
     with contextlib.closing(unit_exits.newest_first(list(names))) as newest:
         entries = list(takewhile(lambda entry: entry["t_s"] >= since_s, timed(newest, marks, start_wall_ns)))
     entries.reverse()
+    for of_user in user_units.named(list(names)).values():
+        with contextlib.closing(of_user.newest_first()) as newest:
+            own = takewhile(lambda entry: entry["t_s"] >= since_s, timed(newest, marks, start_wall_ns))
+            entries = sorted([*entries, *reversed(list(own))], key=lambda entry: entry["t_s"])
     exits = unit_exits.exits_in(entries)
     without_cause = {one["unit"] for one in exits if "code" not in one}
     properties = {unit: service_units.properties(unit, main_exits.PROPERTIES) for unit in without_cause}
@@ -232,5 +236,5 @@ def unrecorded(marks: Sequence[Mark], units: Iterable[str], exits: Sequence[Mark
         unit
         for unit in ended
         if before[unit] not in seen
-        and not (engine_of(unit) and container_watch.is_explained(unit, first, now, exits))
+        and not (is_hosted(unit) and container_watch.is_explained(unit, first, now, exits))
     ]

@@ -7,8 +7,9 @@ from __future__ import annotations
 import asyncio
 import os
 from pathlib import Path
-from typing import Any
+from typing import Any, Optional
 
+from ..checks.command_load import CommandLoad
 from ..checks.system import client_module, warm_up
 from ..checks.url_load import generator_class
 from ..load import locust
@@ -23,7 +24,8 @@ def generate(folder: str, generator: str) -> int:
     """Run one load generator of the run staged in `folder`."""
     wanted = next(part for part in read_staged(Path(folder))["load"] if part["generator"] == generator)
     if "command" in wanted:
-        return _run_commands(Path(folder), wanted)
+        program = await_program(Path(folder), "load", generator)
+        return asyncio.run(command_load(Path(folder), program, wanted).run(resumable="episode" in program))
     adapter = None if "locustfile" in wanted else client_module(wanted["system"])
     for group in wanted["clients"] if adapter else ():
         warm_up(wanted["system"], group["endpoints"], group.get("options"))
@@ -34,10 +36,11 @@ def generate(folder: str, generator: str) -> int:
     return run_load(wanted, program["start_wall_ns"], folder, adapter, resumable="episode" in program)
 
 
-def _run_commands(folder: Path, wanted: dict[str, Any]) -> int:
-    program = await_program(folder, "load", wanted["generator"])
+def command_load(
+    folder: Path, program: dict[str, Any], wanted: dict[str, Any], written: Optional[dict[str, int]] = None
+) -> CommandLoad:
+    """Return the generator of a system's own load; one that is resumed has `written` a history already."""
     ledger = ledger_of(folder, program)
-    load = generator_class(wanted)(
-        with_whole_url(wanted), program["checks"], ledger.clock, folder, Notes(ledger).add
+    return generator_class(wanted)(
+        with_whole_url(wanted), program["checks"], ledger.clock, folder, Notes(ledger).add, written
     )
-    return asyncio.run(load.run(resumable="episode" in program))

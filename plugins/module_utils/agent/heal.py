@@ -12,6 +12,7 @@ from typing import Any, Optional
 
 from ..fault import fault_class, fault_kinds
 from ..linux.files import write_json
+from ..linux.tools import try_tool
 from ..paths import RUNS, unit_name
 from .problems import Problems
 from .staging import PROGRAM, STAGED
@@ -28,12 +29,8 @@ def active_units(run: str = "*") -> list[str]:
     """Return the active units of one run, or of all, on this node."""
     if TRANSIENT_UNITS.is_dir() and not any(TRANSIENT_UNITS.glob(unit_name(run))):
         return []
-    done = subprocess.run(
-        ["systemctl", "list-units", "--all", "--plain", "--no-legend", "--output=json", unit_name(run)],
-        capture_output=True,
-        text=True,
-        check=False,
-        timeout=20,
+    done = try_tool(
+        "systemctl", "list-units", "--all", "--plain", "--no-legend", "--output=json", unit_name(run)
     )
     return [unit["unit"] for unit in json.loads(done.stdout or "[]")]
 

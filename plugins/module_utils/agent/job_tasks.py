@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..jobs import cron, supervising, timers
+from ..jobs import anacron, cron_daemon, cron_jobs, gaps, supervising, timers, watching
 from ..linux.service_units import systemctl
 from .enrolment import require_own_host
 
@@ -14,8 +14,10 @@ Answer = dict[str, Any]
 
 
 def list_jobs(check: bool) -> Answer:
-    """Describe the timers and the jobs of cron."""
-    return {"jobs": [job._asdict() for job in (*timers.timer_jobs(), *cron.cron_jobs())]}
+    """Describe the timers and the jobs of cron and anacron."""
+    jobs = list(timers.timer_jobs())
+    jobs += [*cron_jobs.table_jobs(), *cron_jobs.periodic_jobs(jobs), *anacron.anacron_jobs()]
+    return {"jobs": [job._asdict() for job in jobs]}
 
 
 def start_job(check: bool, handle: dict[str, Any], limit_s: float) -> Answer:
@@ -23,11 +25,13 @@ def start_job(check: bool, handle: dict[str, Any], limit_s: float) -> Answer:
     require_own_host()
     try:
         if "service" in handle:
-            return {"handle": timers.start_job(handle)}
+            return {"handle": timers.start_job(handle, limit_s)}
         if "command" in handle:
             supervising.start_command(handle["command"], limit_s)
+        elif "anacron" in handle:
+            anacron.start_job(handle, limit_s)
         else:
-            cron.start_job(handle, limit_s)
+            cron_daemon.start_job(handle, limit_s)
     except OSError as error:
         raise RuntimeError(str(error)) from None
     return {"handle": handle}
@@ -36,8 +40,17 @@ def start_job(check: bool, handle: dict[str, Any], limit_s: float) -> Answer:
 def job_state(check: bool, handle: dict[str, Any]) -> Answer:
     """Report how far a job has got."""
     if "service" in handle:
-        return timers.job_state(handle)
-    return supervising.command_state() if "command" in handle else cron.job_state(handle)
+        return timers.job_state(handle)._asdict()
+    if "command" in handle:
+        return supervising.command_state()._asdict()
+    if "anacron" in handle:
+        return supervising.watched_state()._asdict()
+    return cron_daemon.job_state(handle)._asdict()
+
+
+def job_gap(check: bool, handle: dict[str, Any], title: str) -> Answer:
+    """Report the longest time between two starts of a job."""
+    return {"gap_s": gaps.gap_s(handle, title)}
 
 
 def restart_unit(check: bool, unit: str) -> Answer:
@@ -50,6 +63,7 @@ def restart_unit(check: bool, unit: str) -> Answer:
 def stop_job(check: bool, handle: dict[str, Any], has_ended: bool) -> Answer:
     """Clean up after a job, and end it unless it `has_ended`."""
     require_own_host()
+    watching.stop()
     if "service" in handle:
         timers.stop_job(handle, has_ended)
     else:

@@ -68,3 +68,11 @@ class Ledger:
     def flush(self) -> None:
         """Write the events that are still in memory; raises OSError if that fails."""
         self._lines.flush()
+
+
+def first_entries(path: Path) -> dict[str, dict[str, Any]]:
+    """Return the first entry of each event in a ledger."""
+    entries: dict[str, dict[str, Any]] = {}
+    for entry in Lines(path).records():
+        entries.setdefault(entry["event"], entry)
+    return entries

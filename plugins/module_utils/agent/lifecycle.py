@@ -10,7 +10,8 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import functools
-from typing import Any, Callable, Optional, TypeVar
+from asyncio import to_thread
+from typing import Any, Callable, Optional
 
 from ..checks import system
 from ..fault import Context, Fault, fault_class
@@ -41,8 +42,6 @@ NETWORK_LOOK_S = 0.05
 # Attempts to revert a failed fault, and the seconds between them.
 TRIES, TRY_AGAIN_S = 3, 1.0
 
-Answer = TypeVar("Answer")
-
 
 def observe_every_s(sample_every_s: float) -> float:
     """Return the seconds between two observations, given how often the plan samples its nodes."""
@@ -54,11 +53,6 @@ def observation_times(start_s: float, end_s: float, every_s: float) -> list[floa
     count = int((end_s - EDGE_BEFORE_S - start_s) / every_s)
     times = [start_s + every_s * i for i in range(1, count + 1)]
     return [at_s for at_s in times if at_s < end_s - EDGE_BEFORE_S]
-
-
-async def in_thread(function: Callable[..., Answer], *arguments: Any) -> Answer:
-    """Run a blocking call in a thread, so that other faults need not wait."""
-    return await asyncio.get_running_loop().run_in_executor(None, function, *arguments)
 
 
 class FaultRun:
@@ -93,7 +87,7 @@ class FaultRun:
         """Revert what is left of the fault. If that keeps failing, the agent's unit does it when it ends."""
         for _ in range(TRIES):
             try:
-                await in_thread(self.journal.revert_one, self.run_id, self.fault_id)
+                await to_thread(self.journal.revert_one, self.run_id, self.fault_id)
                 return
             except Exception as error:
                 self.write("error", message=f"not reverted: {type(error).__name__}: {error}")
@@ -131,13 +125,13 @@ class FaultRun:
     async def _live(self) -> None:
         fault = self._fault()
         if "where" in self.program:
-            await in_thread(system.warm_up, self.program["where"]["system"])
+            await to_thread(system.warm_up, self.program["where"]["system"])
         await self.clock.until(self.start_s - max(fault.lead_s, fault.prepare_s, CHECK_AHEAD_S))
-        reasons = await in_thread(fault.capable, self.program["node"])
+        reasons = await to_thread(fault.capable, self.program["node"])
         self._say_checked(fault, reasons)
         try:
             if not reasons:
-                await in_thread(fault.prepare)
+                await to_thread(fault.prepare)
             await self._live_checked(fault, reasons)
         finally:
             fault.discard()
@@ -147,14 +141,14 @@ class FaultRun:
         if "when" in self.program and not await self._begin_on_state():
             return
         if fault.asks_ahead and not reasons:
-            await in_thread(fault.undo)
+            await to_thread(fault.undo)
         if reasons or ("where" in self.program and not await self._concerned()):
             return
         if not (fault.context.scheduled or fault.asks_ahead):
             fault = fault.rescheduled(self._context())  # its times are known only now
-        await in_thread(self._journal, fault)
+        await to_thread(self._journal, fault)
         if fault.lead_s > 0:
-            await in_thread(fault.apply)
+            await to_thread(fault.apply)
             self._say_loaded()
             await self._edge(fault, "apply", self.start_s, wanted=True)
         else:
@@ -200,7 +194,7 @@ class FaultRun:
         await self.clock.until(self.start_s - ASK_AHEAD_S)
         condition = self.program["where"]
         query = system.leader_status if condition["state"] == "leader" else system.status
-        answer = await in_thread(query, condition["system"])
+        answer = await to_thread(query, condition["system"])
         if not states.holds(condition, answer, {}):
             self.write("idle", reason=f"its {condition['state']} was {answer.get(condition['state'])!r}")
             return False
@@ -232,7 +226,7 @@ class FaultRun:
     async def _act(self, event: str, act: Callable[..., object], *arguments: Any) -> None:
         """Call `act` and record when it took effect, by the run's clock: it may change the wall clock."""
         began_s = self.clock.now_s()
-        left_down = await in_thread(act, *arguments)
+        left_down = await to_thread(act, *arguments)
         ended_s = self.clock.now_s()
         fields: dict[str, Any] = {LEFT_DOWN: left_down} if isinstance(left_down, list) and left_down else {}
         resolution_ms = round((ended_s - began_s) * 1e3, 3)
@@ -244,10 +238,10 @@ class FaultRun:
         if not fault.feels:
             return True
         times_ns = self.clock.wall_ns(at_s), self.clock.wall_ns(at_s + EDGE_AFTER_S)
-        edge = await in_thread(watch_edge, fault.felt, wanted, *times_ns)
+        edge = await to_thread(watch_edge, fault.felt, wanted, *times_ns)
         if wanted and edge and edge.resolution_ms is None and self.clock.now_s() < at_s:
             await self.clock.until(at_s)  # that was still the effect of an earlier fault
-            edge = await in_thread(watch_edge, fault.felt, wanted, *times_ns)
+            edge = await to_thread(watch_edge, fault.felt, wanted, *times_ns)
         if edge is not None:
             self.write(event, felt_ns=edge.felt_ns, resolution_ms=edge.resolution_ms)
         return edge is not None
@@ -265,7 +259,7 @@ class FaultRun:
         try:
             if fault.evidence_kind == "count":
                 await self.clock.until(self.start_s + FIRST_LOOK_S)
-                await in_thread(fault.observe)
+                await to_thread(fault.observe)
             written_s = seen_s = self.start_s
             for at_s in times:
                 # A slow node skips late observations: catching up would starve its system of CPU time.
@@ -273,14 +267,14 @@ class FaultRun:
                     continue
                 if await self._ends_before(at_s, ending):
                     break
-                await in_thread(fault.observe)
+                await to_thread(fault.observe)
                 seen_s = at_s
                 if seen_s - written_s >= entry_s:
-                    self.write("evidence", **await in_thread(fault.evidence))
+                    self.write("evidence", **await to_thread(fault.evidence))
                     written_s = seen_s
             else:
                 if seen_s > written_s and self.clock.now_s() < self.end_s - EDGE_BEFORE_S:
-                    self.write("evidence", **await in_thread(fault.evidence))
+                    self.write("evidence", **await to_thread(fault.evidence))
             return await self._ends_before(self.end_s - EDGE_BEFORE_S, ending)
         finally:
             if ending is not None:
@@ -305,22 +299,26 @@ class FaultRun:
     async def _end(self, fault: Fault, by_itself: bool) -> None:
         """End the effect, or detect when it ends by itself; then check for traces and for recovery."""
         masked = by_itself and not await self._edge(fault, "revert", self.end_s, wanted=False)
-        last = await in_thread(fault.evidence) if fault.asks_ahead else {}
+        last = await to_thread(fault.evidence) if fault.asks_ahead else {}
         if "own_units" in self.program:
-            await in_thread(self._look_before_heal, self.program["own_units"])
+            await to_thread(self._look_before_heal, self.program["own_units"])
         if not by_itself:
             await self.clock.until(self.end_s)
         if not (last.get("present") and last.get("effective")):
-            last = await in_thread(fault.evidence)
+            last = await to_thread(fault.evidence)
         if by_itself:
-            await in_thread(fault.revert, fault.undo())
+            await to_thread(fault.revert, fault.undo())
         else:
             self.write("evidence", **last)
             await self._act("revert", fault.revert, fault.undo())
         if masked:  # the judge checks that another fault had the same effect
             self.write("masked", felt_ns=self.clock.wall_ns(self.clock.now_s()))
         self.journal.remove(self.run_id, self.fault_id)
-        self.write("gone", traces=await in_thread(fault.traces), probe_passed=await fault.recovered())
+        gone: dict[str, Any] = {"traces": await to_thread(fault.traces)}
+        gone["probe_passed"] = await fault.recovered()
+        if fault.restarts_unaided:
+            gone["restarts_unaided"] = True
+        self.write("gone", **gone)
         self.write("record", **last)
 
     def _look_before_heal(self, units: list[str]) -> None:

@@ -14,6 +14,7 @@ from typing import Optional
 
 from ..linux.files import Lines
 from ..paths import AGENT_LOG, RUNS, packed_run, run_dir, unit_name
+from ..waiting import wait_until
 from . import container_watch
 from .exits import MARKS
 from .heal import active_units
@@ -32,22 +33,14 @@ def finished(folder: Path, timeout_s: float) -> bool:
 
     An agent that still waits for the recovery from a fault gets more time: a unit may be slow to stop.
     """
-    deadline = time.monotonic() + timeout_s
-    latest = deadline + SLACK_S
-    if _is_done_by(folder, deadline):
+    is_done = (folder / "done.json").exists
+    latest = time.monotonic() + timeout_s + SLACK_S
+    if wait_until(is_done, timeout_s):
         return True
     while timeout_s and time.monotonic() < latest and _awaits_recovery(folder):
-        if _is_done_by(folder, time.monotonic() + FINISH_S):
+        if wait_until(is_done, FINISH_S):
             return True
-    return _is_done_by(folder, time.monotonic() + min(timeout_s, FINISH_S))
-
-
-def _is_done_by(folder: Path, deadline: float) -> bool:
-    while not (folder / "done.json").exists():
-        if time.monotonic() >= deadline:
-            return False
-        time.sleep(0.05)
-    return True
+    return bool(wait_until(is_done, min(timeout_s, FINISH_S)))
 
 
 def _awaits_recovery(folder: Path) -> bool:

@@ -16,7 +16,7 @@ from itertools import chain
 from pathlib import Path
 from typing import Optional
 
-from ..linux import journal, service_units
+from ..linux import journal, service_units, user_units
 from ..linux import journal_rate_limit as rate_limit
 from ..log_end import GapCause, gap_line, line_with
 from .exits import Mark, current_boot, timed
@@ -39,6 +39,11 @@ class RunJournal:
 
     def _blocks(self, unit: str, with_gaps: bool) -> Iterator[bytes]:
         start = self._starting_at(self._since_s)
+        if of_user := user_units.named([unit]).get(unit):
+            yield from journal.text_blocks([start, *of_user.journal_matches])
+            if self._marks and (cause := self._file_gap()):
+                yield gap_line(cause)
+            return
         if not (with_gaps and self._marks):
             yield from journal.text_blocks([start, f"--unit={unit}"])
             return

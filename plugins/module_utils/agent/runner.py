@@ -27,7 +27,7 @@ from .comeback import recover_from_outage
 from .cpu_readings import record_cpu
 from .helpers import Helpers, end
 from .ledger import OVER, STOPPED_EARLY, Ledger
-from .lifecycle import FaultRun, in_thread
+from .lifecycle import FaultRun
 from .lock import read_lock
 from .staging import PROGRAM, await_program, read_staged
 from .undo import UndoJournal
@@ -205,7 +205,7 @@ class Agent:
         await fault.live(self.resumed)
         if "power_back_s" in self.program:
             with contextlib.suppress(OSError):
-                await in_thread(sync, self.ledger.path)
+                await asyncio.to_thread(sync, self.ledger.path)
 
     @staticmethod
     def _stop_soon(stop: asyncio.Event) -> None:
@@ -221,12 +221,12 @@ class Agent:
         """Record the status of this node's system once per interval."""
         if not self.program["systems"]:
             return
-        loop, name = asyncio.get_running_loop(), self.program["systems"][0]
+        name = self.program["systems"][0]
         at_s = max(0, self.clock.now_s() // self.sample_every_s) * self.sample_every_s + SAMPLE_OFFSET_S
         while at_s < self.program["duration_s"]:
             if await self._until(at_s) < at_s:
                 return
-            answer = await loop.run_in_executor(None, system.status, name, "episode" in self.program)
+            answer = await asyncio.to_thread(system.status, name, "episode" in self.program)
             self.samples.append({"node": self.program["node"], "t_s": at_s, **answer})
             at_s = round(at_s + self.sample_every_s, 3)
 
@@ -259,7 +259,7 @@ class Agent:
             ]
             for path in (self.folder, self.ledger.path, self.samples.path, *of_exits):
                 with contextlib.suppress(OSError):
-                    await asyncio.get_running_loop().run_in_executor(None, sync, path)
+                    await asyncio.to_thread(sync, path)
 
     async def _monitored(self, work: asyncio.Future[Any]) -> None:
         """Carry out the plan, and run the monitor beside it if the plan has one for this host."""

@@ -16,6 +16,7 @@ from typing import Optional
 from ..checks.no_client import stopped_unit
 from ..linux import engine_containers, service_units
 from ..linux.engine_containers import Container
+from ..linux.files import text_of
 from ..linux.port_range import FIRST_RANDOM_PORT, widened_range
 from ..linux.processes import PROC
 from ..linux.sockets import TCP, UDP, UNIX, Socket, is_loopback, list_sockets, port_name
@@ -62,7 +63,7 @@ def look(units: Sequence[str], seconds: float, counts: bool, meanwhile: Callable
     # A thread that ends takes its wakeups with it.
     woken = {pid: max(count - woken_before.get(pid, 0), 0) for pid, count in woken_after.items()}
     main_programs = {unit: owners.of_pid(state.main_pid) for unit, state in states.items()}
-    groups = {pid: _groups_of(pid) for pid in owners.pids} if containers else {}
+    groups = {pid: text_of(PROC / str(pid) / "cgroup") for pid in owners.pids} if containers else {}
     for container in containers:
         inside = {pid for pid, text in groups.items() if container.id in text and "conmon" not in text}
         if main := owners.among(inside).only_owner():
@@ -160,14 +161,6 @@ def _watch_containers(
                 continue
             within = ["nsenter", f"--net={PROC}/{os.getpid()}/fd/{held.fileno()}"]
             yield sharing, _Watch(owners, namespace, within)
-
-
-def _groups_of(pid: int) -> str:
-    """Return the text that names the control groups of a process; empty if the process has ended."""
-    try:
-        return (PROC / str(pid) / "cgroup").read_text(encoding="utf-8", errors="replace")
-    except OSError:
-        return ""
 
 
 def _namespace_of(pid: int) -> int:

@@ -17,9 +17,10 @@ from pathlib import Path
 from typing import Any
 
 from ..calls.sockets import listening_ports
-from ..linux import engine_containers, own_limits
+from ..linux import hosted_units, own_limits, user_units
 from ..linux.container_units import booted_wall_s
-from ..linux.engine_containers import STARTERS, engine_of
+from ..linux.engine_containers import STARTERS
+from ..linux.hosted_units import is_hosted
 from ..linux.processes import of_units
 from ..linux.service_units import systemctl
 from ..linux.socket_activation import AT_BOOT
@@ -38,13 +39,13 @@ FOLDERS_OF_ADMINISTRATOR = ("/etc/", "/usr/local/")
 Properties = Mapping[str, str]
 
 
-def survey(named: Sequence[str]) -> dict[str, Any]:
+def survey(check: bool, named: Sequence[str]) -> dict[str, Any]:
     """Return the loaded units in the order of their start; `real_names` has the `named` ones that exist."""
     listing = systemctl("list-units", f"--type={UNIT_TYPES}", "--all", "--output=json", "--no-pager")
     if listing.returncode:
         raise RuntimeError(f"systemctl list-units: {listing.stderr.strip()}")
     loaded = [unit["unit"] for unit in json.loads(listing.stdout) if unit["load"] == "loaded"]
-    loaded += dict.fromkeys(one.unit for one in engine_containers.containers() if not one.owner)
+    loaded += hosted_units.names()
     enrolled_s = ENROLMENT.stat().st_mtime
     of_image = UNITS_OF_IMAGE.read_text(encoding="utf-8").split() if UNITS_OF_IMAGE.exists() else []
     existing = {name: unit for name, unit in zip(named, show(named)) if unit["LoadState"] != "not-found"}
@@ -54,6 +55,7 @@ def survey(named: Sequence[str]) -> dict[str, Any]:
         "disabled_names": [
             name for name, unit in existing.items() if unit.get("UnitFileState") == "disabled"
         ],
+        "rootless_users": user_units.with_loose_containers(),
         "ports": listening_ports(),
         "addresses": addresses(),
         "memory_kills": own_limits.oom_kills() or 0,
@@ -85,7 +87,7 @@ def _facts(unit: Properties, enrolled_s: float, of_image: Sequence[str]) -> dict
     is_running = unit["SubState"] == "running"
     is_in_use = is_running or unit["SubState"] == "listening"
     is_wanted = was_started or unit["Id"] in of_image
-    if engine_of(unit["Id"]):  # a host starts without any container
+    if is_hosted(unit["Id"]):  # a host starts without any
         is_wanted = True
     elif unit.get("Result", "success") != "success":  # it may have failed at a boot, and not run since
         is_wanted = is_wanted or _has_newer_file(_places(unit), enrolled_s)

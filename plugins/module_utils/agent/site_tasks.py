@@ -11,8 +11,8 @@ from ..checks import tiers
 from ..linux import socket_activation
 from ..load import client_variables
 from ..packets.addresses import announced_addresses
-from . import boot_facts, load_tries, lock, site_look, site_start, site_survey, unit_facts
 from . import heal as healing
+from . import load_tries, lock, site_look, site_start
 from . import preflight as checks
 from .enrolment import require_own_host
 from .problems import TaskFailed
@@ -20,28 +20,11 @@ from .problems import TaskFailed
 Answer = dict[str, Any]
 
 
-def survey(check: bool, named: list[str]) -> Answer:
-    """Report what runs on this host of a twin, and which of the `named` units exist."""
-    return site_survey.survey(named)
-
-
 def wake_units(check: bool, units: list[str]) -> Answer:
     """Start those of some units that wait behind their sockets, on this host of a twin."""
     require_own_host()
     socket_activation.wake(units)
     return {}
-
-
-def describe(
-    check: bool, units: list[str], files: list[str], words: list[str], troubled: list[str], began_s: float
-) -> Answer:
-    """Report what may explain a failure on this host."""
-    return unit_facts.describe(units, files, words, troubled, began_s)
-
-
-def after_boot(check: bool, units: list[str]) -> Answer:
-    """Report what may explain why units are down after this host's boot."""
-    return boot_facts.describe_boot(units)
 
 
 def addresses(check: bool) -> Answer:

@@ -8,9 +8,11 @@ import contextlib
 import copy
 import re
 from collections.abc import Collection, Iterable, Mapping
+from dataclasses import replace
 from typing import NamedTuple, Optional
 
 from ..linux import processes
+from ..linux.files import text_of
 from ..linux.processes import PROC, Process
 from ..linux.sockets import Socket
 
@@ -40,6 +42,8 @@ class Owners:
         """Add the processes that have started meanwhile."""
         for pid in set(processes.everyone()) - self._by_pid.keys():
             process = processes.read_process(pid)
+            if process and process.outer_unit and process.unit not in self._aliases:
+                process = replace(process, unit=process.outer_unit)  # a program without a row of its own
             if process and process.unit.endswith(".service") and not _is_of_base_system(process):
                 self._by_pid[pid] = process
 
@@ -102,8 +106,5 @@ def wakeups(pids: Iterable[int]) -> dict[int, int]:
 
 def _status(place: str, pattern: str) -> list[int]:
     """Return the number in one line of a process's status; nothing if the process has ended."""
-    try:
-        text = (PROC / place / "status").read_text(errors="replace")
-    except OSError:
-        return []
+    text = text_of(PROC / place / "status")
     return [int(number) for number in re.findall(pattern, text, re.MULTILINE)]

@@ -8,12 +8,12 @@ ready, and waits. `arm` then writes `program.json`, which has the start instant.
 
 from __future__ import annotations
 
-import time
 from pathlib import Path
 from typing import Any, Callable
 
 from ..linux.files import read_json, sync, write_json
 from ..slowness import scaled
+from ..waiting import wait_until
 
 STAGED, PROGRAM = "staged.json", "program.json"
 # Seconds that a staged process waits for the start instant, and a task for that process.
@@ -25,12 +25,7 @@ Program = dict[str, Any]
 
 def wait_for(condition: Callable[[], object]) -> bool:
     """Return whether a condition is met within `WAIT_S`."""
-    deadline = time.monotonic() + WAIT_S
-    while not condition():
-        if time.monotonic() > deadline:
-            return False
-        time.sleep(POLL_S)
-    return True
+    return bool(wait_until(condition, WAIT_S, POLL_S))
 
 
 def read_staged(folder: Path) -> Program:

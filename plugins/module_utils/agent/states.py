@@ -37,11 +37,6 @@ def holds(condition: Mapping[str, Any], answer: Answer, first: Answer) -> bool:
     return before is not None and value != before
 
 
-async def ask(name: str) -> Answer:
-    """Query the status of the node's system in a thread; never raises."""
-    return await asyncio.get_running_loop().run_in_executor(None, system.status, name)
-
-
 async def reached(
     condition: Mapping[str, Any],
     clock: RunClock,
@@ -51,7 +46,9 @@ async def reached(
     """Return the first status that meets the condition, or None if none did by `deadline_s`."""
     first: Optional[Answer] = None
     while True:
-        answer = await (ask(condition["system"]) if ask_now is None else ask_now())
+        answer = await (
+            asyncio.to_thread(system.status, condition["system"]) if ask_now is None else ask_now()
+        )
         # A status in which the state is unknown is no basis for comparison.
         first = answer if first is None and answer.get(condition["state"]) is not None else first
         if holds(condition, answer, first or {}):

@@ -31,6 +31,7 @@ from . import format_1, lock, monitoring, records, resetting, staging
 from . import heal as healing
 from . import preflight as checks
 from .ad_hoc import fault, ledger
+from .boot_facts import after_boot
 from .certificate_files import find_certificates, replace_certificates
 from .checking import acknowledged, ask_checks
 from .claim import NodeBusy, claimed
@@ -39,20 +40,24 @@ from .cpu_readings import record_cpu
 from .enrolment import NotEnrolled, attached_with, require, require_own_host
 from .exits import record_exits
 from .fingerprint import fingerprint
+from .firewall_look import open_ports, redirected_ports
 from .install import install
-from .job_tasks import job_state, list_jobs, restart_unit, start_job, stop_job
+from .job_tasks import job_gap, job_state, list_jobs, restart_unit, start_job, stop_job
 from .ledger import AFTER_LOAD, ASKED_AGAIN
 from .page_samples import sample_pages
 from .port_probes import probe_ports, served_names
 from .problems import TaskFailed
 from .recover import ledger_of, read_program
 from .served_certificates import served_certificates
-from .site_tasks import addresses, after_boot, describe, look, start_site, survey, try_load, wake_units
+from .site_survey import survey
+from .site_tasks import addresses, look, start_site, try_load, wake_units
+from .sleeping_loops import end_sleeps, find_loops
 from .states import holds
 from .store_accounts import store_accounts
 from .store_relay import route_to_relay, start_relay
 from .store_tasks import ask_server, create_place, read_back, remove_places, survey_store
 from .unit import start_unit
+from .unit_facts import describe
 
 Answer = dict[str, Any]
 PIECE_BYTES = 2**21
@@ -420,6 +425,8 @@ OF_A_TWIN = (
     try_load,
     look,
     probe_ports,
+    open_ports,
+    redirected_ports,
     store_accounts,
     survey_store,
     start_relay,
@@ -429,7 +436,7 @@ OF_A_TWIN = (
 )
 OF_A_REHEARSAL = (
     list_jobs, start_job, job_state, stop_job, find_certificates, replace_certificates, served_certificates,
-    restart_unit, ask_server,
+    restart_unit, ask_server, job_gap, find_loops, end_sleeps,
 )  # fmt: skip
 OF_A_RUN = (
     keep_variables, preflight, update, stage, arm, progress, end_load, ask_state, acknowledged, ask_checks,

@@ -14,8 +14,9 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from ..linux import engine_containers, service_units
+from ..linux import engine_containers, service_units, supervisor_programs
 from ..linux.engine_containers import STARTERS, Container
+from ..linux.supervisor_programs import Program
 from .rotation_hooks import MAX_HOOKS, hooks_in, rotation_files
 from .start_lines import start_lines
 
@@ -37,7 +38,12 @@ MAX_RUN_FOLDERS = 500
 
 
 def describe(
-    units: Sequence[str], files: Sequence[str], words: Sequence[str], troubled: Sequence[str], began_s: float
+    check: bool,
+    units: Sequence[str],
+    files: Sequence[str],
+    words: Sequence[str],
+    troubled: Sequence[str],
+    began_s: float,
 ) -> dict[str, Any]:
     """Return the properties of some units, the folders in /run, and the `files` that have each word.
 
@@ -58,7 +64,29 @@ def _describe_unit(unit: str) -> dict[str, Any]:
     files = [properties.get("FragmentPath", ""), *properties.get("DropInPaths", "").split()]
     shipped = {name: shipped_lines(Path(name)) for name in files if name.startswith(PACKAGE_FOLDERS)}
     container = engine_containers.named([unit]).get(unit)
-    return {**properties, "shipped": shipped, "container": container and _describe_container(container)}
+    program = supervisor_programs.named([unit]).get(unit)
+    return {
+        **properties,
+        "shipped": shipped,
+        "container": container and _describe_container(container),
+        "program": program and _describe_program(program),
+    }
+
+
+def _describe_program(program: Program) -> dict[str, Any]:
+    definition = program.definition
+    return {
+        "section": definition.section,
+        "group": definition.group,
+        "state": program.state,
+        "autorestart": definition.autorestart,
+        "start_retries": definition.start_retries,
+        "user": definition.user,
+        "client": definition.daemon.client,
+        "main_file": definition.daemon.file,
+        "includes": definition.daemon.includes,
+        "starter": service_units.properties(definition.daemon.unit, STARTER_PROPERTIES),
+    }
 
 
 def _describe_container(container: Container) -> dict[str, Any]:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import time
 from typing import Callable, NamedTuple, Optional, Protocol
 
@@ -58,11 +59,8 @@ class NewChannels:
         return task.cancel
 
     async def _send_over_channel(self, testbed_id: str, timeout_s: float) -> str:
-        channel = self._new_channel()
-        try:
+        with contextlib.closing(self._new_channel()) as channel:
             return await channel.send(testbed_id, timeout_s)
-        finally:
-            channel.close()
 
     def close(self) -> None:
         """Do nothing: no channel outlasts its request."""

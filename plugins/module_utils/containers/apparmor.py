@@ -11,6 +11,8 @@ import contextlib
 import os
 from pathlib import Path
 
+from ..linux.files import text_of
+
 NAMESPACES = Path("/sys/kernel/security/apparmor/policy/namespaces")
 SWITCH = Path("/sys/module/apparmor/parameters/enabled")
 
@@ -35,10 +37,7 @@ def ensure(testbed_id: str) -> list[str]:
 
 def missing_namespace_warning(testbed_id: str) -> str:
     """Return a warning if this machine has AppArmor, but a started twin has no namespace; else nothing."""
-    try:
-        is_enabled = SWITCH.read_text(encoding="utf-8").startswith("Y")
-    except OSError:
-        return ""  # this kernel has no AppArmor
+    is_enabled = text_of(SWITCH).startswith("Y")  # a kernel without AppArmor has no such file
     if not is_enabled or os.path.isdir(NAMESPACES / _name(testbed_id)):  # noqa: PTH112  # never raises
         return ""
     return (

@@ -4,15 +4,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
-from concurrent.futures import ThreadPoolExecutor
+from collections.abc import Iterable, Mapping
 
 from ..lab.cgroup import Limits
-from ..lab.command import LabError, wait_until
+from ..lab.command import LabError, on_each
 from ..lab.lock import locked
 from ..lab.paths import LabPaths
 from ..lab.site_network import SiteNetwork
 from ..lab.ssh_greeting import answers_ssh
+from ..waiting import wait_until
 from .deployed_disk import DeployedDisk
 from .freezer import frozen
 from .lab import Lab
@@ -42,7 +42,7 @@ class DeployedDisks:
     def discard(self) -> None:
         """Remove the copies; raises LabError or OSError."""
         with locked(self._lab.paths):
-            _on_each(self._with_observers, lambda node: DeployedDisk(node.paths).discard())
+            on_each(lambda node: DeployedDisk(node.paths).discard(), self._with_observers)
 
     def keep(self) -> None:
         """Replace the copies, while all hosts stand still; raises LabError or OSError."""
@@ -51,7 +51,7 @@ class DeployedDisks:
         if len(groups) < len(self._with_observers):
             raise LabError("this machine has no cgroup v2, which holds the hosts still meanwhile")
         with locked(self._lab.paths), frozen(groups):
-            _on_each(self._with_observers, lambda node: DeployedDisk(node.paths).keep())
+            on_each(lambda node: DeployedDisk(node.paths).keep(), self._with_observers)
         TwinState(self._lab.paths.home).keep_seal()
 
     def keep_blank(self) -> None:
@@ -60,17 +60,17 @@ class DeployedDisks:
         groups = [group for node in unused if (group := node.v2_group())]
         if groups:
             with locked(self._lab.paths), frozen(groups):
-                _on_each(unused, lambda node: DeployedDisk(node.paths).keep_blank())
+                on_each(lambda node: DeployedDisk(node.paths).keep_blank(), unused)
 
     def thaw(self) -> None:
         """Let hosts go on that a kill has left frozen."""
         with locked(self._lab.paths):
-            _on_each(self._with_observers, Node.thaw)
+            on_each(Node.thaw, self._with_observers)
 
     def switch_off(self) -> None:
         """End all hosts ahead of a restore; raises LabError or OSError."""
         with locked(self._lab.paths):
-            _on_each(self._nodes, lambda node: node.kill(KILL_S))
+            on_each(lambda node: node.kill(KILL_S), self._nodes)
 
     def restore(self, limits: Mapping[str, Limits]) -> None:
         """Boot all hosts from their copies, and wait until they answer ssh; raises LabError or OSError."""
@@ -91,19 +91,14 @@ class DeployedDisks:
             if not (has_copies and SiteNetwork(self._lab.paths).exists()):
                 raise LabError("the lab is not up; run `testbed up`")
             made_from = {node.name: node.made_from() or {} for node in self._nodes}
-            _on_each(self._nodes, lambda node: node.kill(KILL_S))
+            on_each(lambda node: node.kill(KILL_S), self._nodes)
             if from_copies:
                 for node in self._nodes:
                     DeployedDisk(node.paths).mark()
-            _on_each(self._nodes, lambda node: node.mount(made_from[node.name]["images"]))
+            on_each(lambda node: node.mount(made_from[node.name]["images"]), self._nodes)
             for node in self._nodes:
                 node.start(limits[node.name])
-            _on_each(self._nodes, lambda node: _await_ssh(node, made_from[node.name]["address"]))
-
-
-def _on_each(nodes: Iterable[Node], work: Callable[[Node], None]) -> None:
-    with ThreadPoolExecutor(max_workers=8) as pool:
-        list(pool.map(work, nodes))
+            on_each(lambda node: _await_ssh(node, made_from[node.name]["address"]), self._nodes)
 
 
 def _await_ssh(node: Node, address: str) -> None:

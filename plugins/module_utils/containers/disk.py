@@ -17,9 +17,10 @@ import time
 from pathlib import Path
 from typing import Optional
 
-from ..lab.command import LabError, run, wait_until
+from ..lab.command import LabError, run
 from ..lab.holders import with_holders
 from ..lab.paths import NodePaths
+from ..waiting import wait_until
 from .disk_limit import DiskLimit, disk_limit
 
 # A large value means few inodes: enough for a node, and a fault can use them all up within a second.

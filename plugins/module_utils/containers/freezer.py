@@ -9,7 +9,8 @@ import subprocess
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from ..lab.command import LabError, wait_until
+from ..lab.command import LabError
+from ..waiting import wait_until
 
 FREEZE_S = 10.0
 # Thaws the groups once its input closes, and so also if the testbed is killed.

@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 from pathlib import Path
 
-from ..lab.command import run
+from ..lab.command import remove_tree, run
 from ..lab.paths import LabPaths
 from .twin_state import TwinState
 
@@ -16,11 +16,11 @@ def keep_state(lab: LabPaths) -> None:
     """Replace the kept state of a lab with its present one; raises LabError or OSError."""
     fresh = _unfinished(lab)
     lab.kept.parent.mkdir(0o700, exist_ok=True)
-    _remove(fresh)
+    remove_tree(fresh)
     fresh.mkdir(0o700)
     TwinState(lab.home).share_with(TwinState(fresh))
     run(["sync", "--file-system", str(fresh)])
-    _remove(lab.kept)
+    remove_tree(lab.kept)
     fresh.rename(lab.kept)
 
 
@@ -28,8 +28,8 @@ def remove_kept_state(lab: LabPaths) -> bool:
     """Remove the kept state of a lab; returns whether there was one. Raises LabError."""
     was_there = lab.kept.exists() or _unfinished(lab).exists()
     if was_there:
-        _remove(lab.kept)
-        _remove(_unfinished(lab))
+        remove_tree(lab.kept)
+        remove_tree(_unfinished(lab))
     with contextlib.suppress(OSError):  # other labs may have theirs there
         lab.kept.parent.rmdir()
     return was_there
@@ -37,7 +37,3 @@ def remove_kept_state(lab: LabPaths) -> bool:
 
 def _unfinished(lab: LabPaths) -> Path:
     return lab.kept.with_name(f".{lab.testbed_id}")
-
-
-def _remove(folder: Path) -> None:
-    run(["rm", "--recursive", "--force", "--one-file-system", "--", str(folder)])

@@ -13,8 +13,8 @@ from dataclasses import dataclass, field
 from typing import Any, Optional
 
 from ..lab import bridge
-from ..lab.command import LabError
-from ..lab.keys import ensure_key, known_hosts_line, write_known_hosts
+from ..lab.command import LabError, on_each
+from ..lab.keys import ensure_host_keys, ensure_key
 from ..lab.node_spec import NodeSpec
 from ..lab.paths import LabPaths
 from ..lab.site_network import SiteNetwork
@@ -120,9 +120,7 @@ class Lab:
             starting = [spec for spec in specs if spec.name in change.start]
             self._start(starting)
             self._await(starting, began + timeout_s, timeout_s)
-        except (LabError, OSError) as error:
-            if isinstance(error, NodesNotStarted):
-                error.consoles.update(self._keep_consoles([*error.failures, *error.time_outs]))
+        except (LabError, OSError):
             self._remove_made(standing - set(change.remove), change.create)
             raise
         return change
@@ -150,14 +148,11 @@ class Lab:
             bridge.ensure(self.paths.testbed_id, specs[0].gateway, subnet)
             if specs[0].site:
                 SiteNetwork(self.paths).ensure(specs[0].site)
-            with ThreadPoolExecutor(max_workers=8) as pool:
-                list(pool.map(create, specs))
-            self._write_known_hosts(specs)
+            on_each(create, specs)
+            ensure_host_keys(self.paths, {spec.name: spec.address for spec in specs})
             self._start(specs)
             self._await(specs, time.monotonic() + timeout_s, timeout_s)
-        except (LabError, OSError) as error:
-            if isinstance(error, NodesNotStarted):
-                error.consoles.update(self._keep_consoles([*error.failures, *error.time_outs]))
+        except (LabError, OSError):
             self.destroy()
             raise
 
@@ -171,8 +166,7 @@ class Lab:
             job.unlink(missing_ok=True)
         names = self.paths.node_names()
         there = self.paths.home.exists() or bridge.present(bridge.bridge_name(self.paths.testbed_id))
-        with ThreadPoolExecutor(max_workers=8) as pool:
-            list(pool.map(lambda name: Node(self.paths, name).destroy(), names))
+        on_each(lambda name: Node(self.paths, name).destroy(), names)
         bridge.remove(self.paths.testbed_id)
         SiteNetwork(self.paths).remove()
         apparmor.remove(self.paths.testbed_id)
@@ -197,21 +191,8 @@ class Lab:
             self.paths.ssh / "id_ed25519", f"foundation-testbed-{self.paths.testbed_id}"
         )
         hosts = {spec.name: spec.address for spec in everyone}
-        with ThreadPoolExecutor(max_workers=8) as pool:
-            list(
-                pool.map(lambda spec: Node(self.paths, spec.name).create(spec, authorized_key, hosts), fresh)
-            )
-        self._write_known_hosts(everyone)
-
-    def _write_known_hosts(self, specs: Sequence[NodeSpec]) -> None:
-        keys = {spec: self.paths.host_key(spec.name) for spec in specs}
-        write_known_hosts(
-            self.paths.ssh / "known_hosts",
-            [
-                known_hosts_line([spec.name, spec.address], ensure_key(key, spec.name))
-                for spec, key in keys.items()
-            ],
-        )
+        on_each(lambda spec: Node(self.paths, spec.name).create(spec, authorized_key, hosts), fresh)
+        ensure_host_keys(self.paths, hosts)
 
     def _start(self, specs: Sequence[NodeSpec]) -> None:
         for spec in specs:
@@ -234,16 +215,14 @@ class Lab:
             if failures:
                 break
             time.sleep(0.1)
-        if failures or waiting:
-            late = (
-                {}
-                if failures
-                else {
-                    name: f"no ssh server answered at {address} within {timeout_s:g} s"
-                    for name, address in waiting.items()
-                }
-            )
-            raise NodesNotStarted(failures, late)
+        if failures:
+            raise NodesNotStarted(failures, {}, self._keep_consoles(list(failures)))
+        if waiting:
+            late = {
+                name: f"no ssh server answered at {address} within {timeout_s:g} s"
+                for name, address in waiting.items()
+            }
+            raise NodesNotStarted({}, late, self._keep_consoles(list(late)))
 
     def _keep_consoles(self, names: Sequence[str]) -> dict[str, str]:
         """Copy the console logs of failed nodes to a folder that outlives them; returns the paths."""

@@ -16,15 +16,17 @@ from typing import Any, Optional
 
 from ..lab import bridge, nspawn_remains, site_server
 from ..lab.cgroup import Limits, NodeGroup, systemd_is_init, unit_group, unit_pids
-from ..lab.command import LabError, run, wait_until
+from ..lab.command import LabError, run
 from ..lab.keys import ensure_key
 from ..lab.node_spec import NodeSpec, identity_files
 from ..lab.paths import LabPaths, unpacked_images
 from ..lab.root_files import read_below, write_below
 from ..lab.site_network import ContainerLinks
 from ..lab.site_node import SiteNode
+from ..linux.files import text_of
 from ..node_names import node_label
 from ..paths import CONTAINER, CONTAINER_IMAGES, SHARED_VOLUMES
+from ..waiting import wait_until
 from . import apparmor, disk, freezer, nesting, processors
 from .deployed_disk import DeployedDisk
 from .disk_limit import DiskLimit, can_limit
@@ -377,10 +379,7 @@ class Node:
 
     def console_text(self) -> str:
         """Return everything that the node printed."""
-        try:
-            return self.paths.console.read_text(encoding="utf-8", errors="replace")
-        except OSError:
-            return ""
+        return text_of(self.paths.console)
 
 
 def unit_properties(limits: Limits, console: Path) -> list[str]:

@@ -16,6 +16,7 @@ from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 from ..lab.paths import LabPaths
+from ..linux.files import text_of
 
 FILE = "processors"
 """In the folder of a host, the numbers of its processors."""
@@ -45,9 +46,7 @@ def assign(lab: LabPaths, name: str, cpus: float) -> list[int]:
 
 
 def _noted(path: Path) -> list[int]:
-    with contextlib.suppress(OSError):  # its lab has just been removed
-        return list(map(int, path.read_text(encoding="ascii").split()))
-    return []
+    return list(map(int, text_of(path).split()))  # its lab may just have been removed
 
 
 def of_machine() -> list[int]:

@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any, Optional
 
 from ..lab.cgroup import Limits
-from ..lab.command import LabError, run
+from ..lab.command import LabError, remove_tree, run
 from ..lab.node_spec import NodeSpec
 from ..lab.paths import NodePaths
 from ..lab.site_node import NETWORK_UNIT, UNITS, SiteNode, network_unit
@@ -98,7 +98,7 @@ class TwinState:
 
     def keep_seal(self) -> None:
         """Copy the lab's seal as it is after the deployment; raises LabError or OSError."""
-        run(["rm", "--recursive", "--force", "--one-file-system", "--", str(self.folder / DEPLOYED_SEAL)])
+        remove_tree(self.folder / DEPLOYED_SEAL)
         if (self.folder / SEAL).exists():
             _copy([self.folder / SEAL], self.folder / DEPLOYED_SEAL)
             (self.folder / DEPLOYED_SEAL / AS_OF).touch()

@@ -13,13 +13,13 @@ import json
 import os
 import socket
 import struct
-import subprocess
 import time
 from collections import Counter, deque
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Any, Optional
 
+from ..linux.tools import try_tool
 from ..packets.impairment import LINK_HEADER_BYTES
 from ..packets.probe import DISCARD, PROTOCOLS, WRONG_CHECKSUM, probe_segment
 from ..topology import part
@@ -36,9 +36,7 @@ PLAUSIBLE = 1e-4
 
 def device_to(address: str) -> Optional[str]:
     """Return the network device through which packets to an address leave, None without a route."""
-    done = subprocess.run(
-        ["ip", "-json", "route", "get", address], capture_output=True, text=True, check=False, timeout=20
-    )
+    done = try_tool("ip", "-json", "route", "get", address)
     routes = json.loads(done.stdout or "[]") if done.returncode == 0 else []
     return str(routes[0]["dev"]) if routes and "dev" in routes[0] else None
 

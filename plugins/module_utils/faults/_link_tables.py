@@ -10,6 +10,7 @@ from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from ..linux.files import text_of
 from ..packets import nft as _nft
 from ..packets import queue_rules as _queue_rules
 from ..packets.follower import Follower
@@ -101,8 +102,5 @@ def families_of(table: str) -> list[str]:
 
 
 def _has_ipv6(devices: Collection[str]) -> bool:
-    try:
-        addresses = Path("/proc/net/if_inet6").read_text(encoding="utf-8", errors="replace")
-    except OSError:
-        return False
+    addresses = text_of(Path("/proc/net/if_inet6"))
     return any(line.split()[-1] in devices for line in addresses.splitlines())

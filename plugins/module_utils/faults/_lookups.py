@@ -9,6 +9,8 @@ import time
 from collections.abc import Iterable, Sequence
 from typing import Optional
 
+from ..waiting import wait_until
+
 # Seconds that a lookup may take.
 LOOKUP_S = 2.5
 
@@ -64,9 +66,7 @@ class Lookups:
 def look_up(names: Iterable[str], timeout_s: float = LOOKUP_S) -> Answers:
     """Resolve names and wait for the answers; None for those that time out."""
     running = Lookups(names)
-    deadline = time.monotonic() + timeout_s
-    while not running.done() and time.monotonic() < deadline:
-        time.sleep(0.005)
+    wait_until(running.done, timeout_s, 0.005)
     return running.answers()
 
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
 from ..linux import service_units
@@ -73,16 +73,22 @@ def must_run(undo: Undo, others: Iterable[Undo]) -> list[str]:
     return [name for name, ran in undo["units"].items() if ran and name not in kept]
 
 
-def recovery_of(undo: Undo, others: Sequence[Undo]) -> tuple[bool, bool]:
+def pending_restarts(undo: Undo) -> set[str]:
+    """Return the invocations of a fault's units that have ended, and that systemd will restart."""
+    return {state.invocation for state in service_units.show(list(undo["units"])) if state.awaits_restart}
+
+
+def recovery_of(undo: Undo, others: Sequence[Undo], pending: Collection[str] = ()) -> tuple[bool, bool]:
     """Return whether all units that must run are up, and whether systemd still has to stop any on request.
 
-    The latter also counts their dependents.
+    The latter also counts their dependents. A unit whose restart is still one of the `pending` counts as up.
     """
     states = service_units.show(must_run(undo, others))
     kept = _left_alone(others)
     dependents = service_units.show([name for name in undo.get("dependents", ()) if name not in kept])
     is_stopping = any(state.is_going_down and state.job for state in (*states, *dependents))
-    return all(state.up for state in states), is_stopping
+    are_up = all(state.up or (state.awaits_restart and state.invocation in pending) for state in states)
+    return are_up, is_stopping
 
 
 def start_again(undo: Undo, others: Sequence[Undo]) -> list[str]:

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import signal
-import time
 from collections.abc import Collection
 from dataclasses import asdict, replace
 from typing import Any, ClassVar
@@ -13,6 +12,7 @@ from typing import Any, ClassVar
 from ..fault import UNIT, Context, Fault
 from ..linux import processes
 from ..linux.files import read_json
+from ..waiting import wait_until
 from ._process_markers import ACTIVE
 from .process import ProcessFault
 
@@ -54,7 +54,6 @@ class WithHelper(Fault):
 def end_helper(name: str, signal_number: int = signal.SIGKILL) -> None:
     """Signal the helper of a fault if that still runs, and wait for its end."""
     if fields := (read_json(ACTIVE.path(name)) or {}).get("helper"):
-        helper, deadline_s = processes.Process(**fields), time.monotonic() + ENDING_S
+        helper = processes.Process(**fields)
         processes.send(helper, signal_number)
-        while processes.lives(helper) and time.monotonic() < deadline_s:
-            time.sleep(0.005)
+        wait_until(lambda: not processes.lives(helper), ENDING_S, 0.005)

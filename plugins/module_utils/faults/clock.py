@@ -118,6 +118,7 @@ class Clock(Fault):
         "Needs nodes with their own clock. Containers are refused because they share the host's clock.",
     )
     sets_clock: ClassVar[bool] = True
+    node_state: ClassVar[str] = "impaired"
     parameters: ClassVar[Mapping[str, Parameter]] = {
         "action": Parameter(
             choice("step", "skew", "strobe"),
@@ -179,11 +180,6 @@ class Clock(Fault):
             yield Mistake(
                 "interval", given=f"{params['interval']:g}s", allowed=f"at least {MIN_INTERVAL_S:g}s"
             )
-
-    @staticmethod
-    def node_becomes(params: Mapping[str, Any]) -> str:
-        """Return the node's state for the report."""
-        return "impaired"
 
     @staticmethod
     def happened(params: Mapping[str, Any], nodes: str, were: str) -> str:

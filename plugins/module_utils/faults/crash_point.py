@@ -382,7 +382,7 @@ class CrashPoint(WithHelper):
         """Whether the units run again, including one that was still exiting at the end."""
         if (left_s := self._acted_s + EXITING_S - time.monotonic()) > 0:
             await asyncio.sleep(left_s)
-            await asyncio.get_running_loop().run_in_executor(None, self.revert, self.undo())
+            await asyncio.to_thread(self.revert, self.undo())
         return await super().recovered()
 
 

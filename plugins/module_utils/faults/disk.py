@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, ClassVar
 
-from ..fault import ERRORS_BESIDE_IO, NETWORK, NODE, UNIT, Fault, Row, Targets
+from ..fault import NETWORK, NODE, UNIT, FailingStorage, Row, Targets
 from ..fault_variant import Variant, levels
 from ..mistake import Mistake
 from ..values import Parameter, choice, whole
@@ -22,7 +22,7 @@ IOPS = (2, 2000)
 _ELSEWHERE = {"vm": NO_HAND, "baremetal": NO_HAND}
 
 
-class Disk(Fault):
+class Disk(FailingStorage):
     """A disk that is slow or fails; `program` holds `action`, and `iops` for a slow disk.
 
     Excuses: An exit of any unit, also by SIGBUS, and errors in the log.
@@ -68,21 +68,6 @@ class Disk(Fault):
             )
         if params["action"] != "slow" and "iops" in params:
             yield Mistake("iops", given=f"for {params['action']}", allowed="with slow only")
-
-    @staticmethod
-    def inexcusable_signals(program: Mapping[str, Any]) -> Collection[str]:
-        """Return the signals that no failing write explains."""
-        return ERRORS_BESIDE_IO
-
-    @staticmethod
-    def excuses_exit(program: Mapping[str, Any], unit: str) -> bool:
-        """Return True: a server may give up on its disk."""
-        return True
-
-    @staticmethod
-    def excuses_log_errors(params: Mapping[str, Any]) -> bool:
-        """Return True: writes may fail or take very long."""
-        return True
 
     @staticmethod
     def takes_down(params: Mapping[str, Any]) -> bool:

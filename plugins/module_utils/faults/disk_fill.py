@@ -20,7 +20,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Callable, ClassVar, Optional
 
-from ..fault import ERRORS_BESIDE_IO, UNIT, Context, Fault, Row, Targets
+from ..fault import UNIT, Context, FailingStorage, Row, Targets
 from ..fault_variant import Cell, Variant
 from ..linux import own_limits
 from ..paths import CONTAINER
@@ -124,7 +124,7 @@ def is_hosts(place: Path) -> bool:
     return place not in (Path("/"), CONTAINER) or limit is None or total > int(limit)
 
 
-class DiskFill(Fault):
+class DiskFill(FailingStorage):
     """A full file system; `program` holds `resource` (space, inodes), `target` (percent) and `path`.
 
     Excuses: An exit of any unit, also by SIGBUS, and errors in the log.
@@ -137,6 +137,7 @@ class DiskFill(Fault):
         "Refused if the node does not have the file system to itself, as in a container without a disk "
         "limit.",
     )
+    node_state: ClassVar[str] = "pressured"
     parameters: ClassVar[Mapping[str, Parameter]] = {
         "target": Parameter(
             percentage, "How much of the file system is in use, as `df` counts it.", required=True
@@ -179,29 +180,9 @@ class DiskFill(Fault):
         self.denied = {"asked": 0, "denied": 0}
 
     @staticmethod
-    def inexcusable_signals(program: Mapping[str, Any]) -> Collection[str]:
-        """Return the signals that no failing write explains."""
-        return ERRORS_BESIDE_IO
-
-    @staticmethod
-    def excuses_exit(program: Mapping[str, Any], unit: str) -> bool:
-        """Return True: a server may give up if it cannot write."""
-        return True
-
-    @staticmethod
-    def excuses_log_errors(params: Mapping[str, Any]) -> bool:
-        """Return True: writes may fail."""
-        return True
-
-    @staticmethod
     def takes_down(params: Mapping[str, Any]) -> bool:
         """Return whether the disk is filled to the last blocks: the node can then no longer write."""
         return bool(params["target"] > 99)
-
-    @staticmethod
-    def node_becomes(params: Mapping[str, Any]) -> str:
-        """Return the node's state for the report."""
-        return "pressured"
 
     @staticmethod
     def happened(params: Mapping[str, Any], nodes: str, were: str) -> str:

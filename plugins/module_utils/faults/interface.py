@@ -13,7 +13,6 @@ from __future__ import annotations
 import asyncio
 import errno
 import socket
-import time
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any, ClassVar, Optional
 
@@ -25,6 +24,7 @@ from ..management import controller_address, ssh_connection
 from ..mistake import Mistake
 from ..packets.routes import read_routes
 from ..values import Parameter, many, not_allowed, text
+from ..waiting import wait_until
 from ..words import listed
 from . import _interface_state
 from ._active import ActiveFaults
@@ -51,6 +51,7 @@ class Interface(Fault):
         "An interface that carries the controller's connection is refused. So this needs a twin, or a host "
         "with another interface for the controller.",
     )
+    node_state: ClassVar[str] = "partitioned"
     parameters: ClassVar[Mapping[str, Parameter]] = {
         "name": Parameter(
             many(_interface_name),
@@ -79,11 +80,6 @@ class Interface(Fault):
         self._carrier_changes: dict[str, int] = {}
         """Of each interface, just after it went down."""
         self._sends = {"refused": 0, "accepted": 0}
-
-    @staticmethod
-    def node_becomes(params: Mapping[str, Any]) -> str:
-        """Return the node's state for the report."""
-        return "partitioned"
 
     @staticmethod
     def happened(params: Mapping[str, Any], nodes: str, were: str) -> str:
@@ -194,16 +190,11 @@ class Interface(Fault):
 
     async def recovered(self) -> bool:
         """Whether each interface has its carrier again, unless another fault holds it."""
-        return await asyncio.get_running_loop().run_in_executor(None, self._wait_for_carrier)
+        return bool(await asyncio.to_thread(wait_until, self._has_carrier, RECOVERY_S))
 
-    def _wait_for_carrier(self) -> bool:
-        deadline_s = time.monotonic() + RECOVERY_S
-        while time.monotonic() < deadline_s:
-            working = [name for name, device in read_devices().items() if "LOWER_UP" in device.flags]
-            if set(self._carrier_changes) <= {*working, *_held()}:
-                return True
-            time.sleep(0.05)
-        return False
+    def _has_carrier(self) -> bool:
+        working = [name for name, device in read_devices().items() if "LOWER_UP" in device.flags]
+        return set(self._carrier_changes) <= {*working, *_held()}
 
 
 def _program(node: str, names: Optional[Sequence[str]], cluster: ClusterView) -> dict[str, Any]:

@@ -66,6 +66,7 @@ class Link(Fault):
         "packets go through a netfilter queue that a program on the node reads.",
         "Only packets to the chosen peers are impaired, never those to the management address.",
     )
+    node_state: ClassVar[str] = "impaired"
     parameters: ClassVar[Mapping[str, Parameter]] = PARAMETERS
     probe_needs: ClassVar[str] = NETWORK
     disables: ClassVar[Collection[str]] = (NETWORK,)
@@ -124,11 +125,6 @@ class Link(Fault):
     def problems(params: Mapping[str, Any]) -> Iterable[Mistake]:
         """Check that an impairment is given, and that the parameters fit together."""
         return parameter_problems(params)
-
-    @staticmethod
-    def node_becomes(params: Mapping[str, Any]) -> str:
-        """Return the node's state for the report."""
-        return "impaired"
 
     @staticmethod
     def happened(params: Mapping[str, Any], nodes: str, were: str) -> str:

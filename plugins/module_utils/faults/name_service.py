@@ -26,6 +26,7 @@ from ..mistake import Mistake
 from ..oci import inside
 from ..oci.installed import main_process
 from ..values import Parameter, choice, flag, many, name, not_among
+from ..waiting import wait_until
 from . import _containers, _hosts_files, _lookups, _service_names
 
 NSSWITCH = Path("/etc/nsswitch.conf")
@@ -76,6 +77,7 @@ class NameService(Fault):
         "Nothing on the disk changes.",
         "Each host gets its own wrong answers; its own name stays correct.",
     )
+    node_state: ClassVar[str] = "impaired"
     parameters: ClassVar[Mapping[str, Parameter]] = {
         "action": Parameter(
             choice("nothing", "wrong"),
@@ -124,11 +126,6 @@ class NameService(Fault):
                 yield Mistake(
                     "names", given=repr(one), allowed="names of other hosts, as every system needs this name"
                 )
-
-    @staticmethod
-    def node_becomes(params: Mapping[str, Any]) -> str:
-        """Return the node's state for the report."""
-        return "impaired"
 
     @staticmethod
     def happened(params: Mapping[str, Any], nodes: str, were: str) -> str:
@@ -275,20 +272,14 @@ class NameService(Fault):
 
     async def recovered(self) -> bool:
         """Whether names resolve as before, except those that another fault changes."""
-        return await asyncio.get_running_loop().run_in_executor(None, self._recovered)
-
-    def _recovered(self) -> bool:
         if self.running is not None:
-            self.running.answers()
-        deadline = time.monotonic() + RECOVERY_S
-        while True:
-            busy = {one for record in _hosts_files.records() for one in record["names"]}
-            wanted = {one: addresses for one, addresses in (self.before or {}).items() if one not in busy}
-            if _lookups.as_before(wanted, _lookups.look_up(wanted)):
-                return True
-            if time.monotonic() > deadline:
-                return False
-            time.sleep(0.1)
+            await asyncio.to_thread(self.running.answers)
+        return bool(await asyncio.to_thread(wait_until, self._resolves_as_before, RECOVERY_S, 0.1))
+
+    def _resolves_as_before(self) -> bool:
+        busy = {one for record in _hosts_files.records() for one in record["names"]}
+        wanted = {one: addresses for one, addresses in (self.before or {}).items() if one not in busy}
+        return _lookups.as_before(wanted, _lookups.look_up(wanted))
 
 
 def _address(to: str, addresses: Mapping[str, str]) -> str:

@@ -65,6 +65,7 @@ class Partition(Fault):
         "With C(bridge) only one node sees both halves. C(one_way) drops packets from the first of two "
         "O(groups) to the second.",
     )
+    node_state: ClassVar[str] = "partitioned"
     parameters: ClassVar[Mapping[str, Parameter]] = {
         "groups": Parameter(
             parse_groups,
@@ -199,11 +200,6 @@ class Partition(Fault):
     def divides_nodes(params: Mapping[str, Any]) -> bool:
         """Whether it has a shape other than `alone`."""
         return params.get("shape") not in (None, "alone")
-
-    @staticmethod
-    def node_becomes(params: Mapping[str, Any]) -> str:
-        """Return the node's state for the report."""
-        return "partitioned"
 
     @staticmethod
     def happened(params: Mapping[str, Any], nodes: str, were: str) -> str:

@@ -51,6 +51,7 @@ class Power(Fault):
         "C(panic) is refused on containers, which share the host's kernel.",
     )
     on_node: ClassVar[bool] = False
+    node_state: ClassVar[str] = "down"
     parameters: ClassVar[Mapping[str, Parameter]] = {
         "action": Parameter(action, "What happens to the node.", required=True, phrase="{}"),
         "lose_unsynced": Parameter(
@@ -153,11 +154,6 @@ class Power(Fault):
     def acts_throughout(params: Mapping[str, Any]) -> bool:
         """Return whether the node stays off; after any other action, it boots at once."""
         return bool(params.get("action") == "off")
-
-    @staticmethod
-    def node_becomes(params: Mapping[str, Any]) -> str:
-        """Return the node's state for the report."""
-        return "down"
 
     @staticmethod
     def happened(params: Mapping[str, Any], nodes: str, were: str) -> str:

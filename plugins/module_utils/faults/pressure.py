@@ -77,6 +77,7 @@ class Pressure(Fault):
         "C(descriptors) lowers the open-file limit of O(unit)'s processes to the number they have open.",
         "C(oom) makes the kernel kill the main process of O(unit).",
     )
+    node_state: ClassVar[str] = "pressured"
     parameters: ClassVar[Mapping[str, Parameter]] = {
         "resource": Parameter(choice(*PRESSES), "What to use up.", required=True, phrase="{}"),
         "target": Parameter(
@@ -201,11 +202,6 @@ class Pressure(Fault):
         return bool(params["resource"] == "oom")
 
     @staticmethod
-    def node_becomes(params: Mapping[str, Any]) -> str:
-        """Return the node's state for the report."""
-        return "pressured"
-
-    @staticmethod
     def happened(params: Mapping[str, Any], nodes: str, were: str) -> str:
         """Describe the fault for the report."""
         return f"{nodes} ran short of {SHORT_OF.get(str(params.get('resource')), params.get('resource'))}"
@@ -292,9 +288,7 @@ class Pressure(Fault):
             return True
         deadline_s = time.monotonic() + RECOVERY_S
         while time.monotonic() < deadline_s:
-            states = await asyncio.get_running_loop().run_in_executor(
-                None, service_units.show, [undo["unit"]]
-            )
+            states = await asyncio.to_thread(service_units.show, [undo["unit"]])
             if states[0].up:
                 return True
             await asyncio.sleep(0.1)

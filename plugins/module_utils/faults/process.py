@@ -19,9 +19,10 @@ from typing import Any, Callable, ClassVar, Optional
 
 from ..fault import UNIT, Context, Fault, Row, Targets
 from ..fault_variant import CRASHES, FAILOVER, OFTEN, PAUSES, RESTART, Cell, Variant
-from ..linux import engine_containers, processes, service_units, unit_exits
+from ..linux import engine_containers, hosted_units, processes, service_units, unit_exits
 from ..linux.managed_units import managed_units
 from ..linux.processes import Process
+from ..linux.supervisor_config import is_program
 from ..mistake import Mistake
 from ..oci import inside
 from ..oci.installed import UNIT as CONTAINER_UNIT
@@ -57,6 +58,8 @@ LONGEST_STOP_S = 95.0
 # Seconds between two looks at units that should run again: usually, and while one is still stopping.
 RECOVERY_LOOK_S = 0.1
 STOPPING_LOOK_S = 0.5
+# A unit that still waits for its restart so long after a heal has not been hurried by that.
+UNAIDED_S = 1.0
 
 
 class ProcessFault(Fault):
@@ -72,7 +75,8 @@ class ProcessFault(Fault):
         "Acts on the processes of services, or on those whose command line matches a pattern. By default it "
         "acts on the services of the node's systems.",
         "A container of Docker or Podman is hit with the service that waits for it. Any other is a service "
-        "of its own, such as C(shop-api.docker).",
+        "of its own, such as C(shop-api.docker). So is a program under supervisor, such as "
+        "C(worker.supervisor), and the service of a user who lingers, such as C(web.app.user).",
         "What ran before runs again at the end, except processes found by O(pattern) that belong to no "
         "service. PID 1, ssh, dbus, and the services of systemd and the testbed are never touched.",
         "C(kill) sends SIGKILL and C(terminate) SIGTERM, once, at the start. The service's own supervision "
@@ -164,8 +168,8 @@ class ProcessFault(Fault):
         for_s = round((context.end_wall_ns - context.start_wall_ns) / 1e9, 3)
         shortest_ban_s = SHORTEST_BAN_IN_EPISODE_S if context.in_episode else SHORTEST_BAN_S
         units = self.program.get("units", ())
-        are_containers = bool(units) and all(map(engine_containers.engine_of, units))
-        self.bans = for_s >= shortest_ban_s and not (self.is_managed or are_containers)
+        are_hosted = bool(units) and all(map(hosted_units.is_hosted, units))
+        self.bans = for_s >= shortest_ban_s and not (self.is_managed or are_hosted)
         self.name = marker_name(context.run, context.fault_id)
         self.marker = ACTIVE.path(self.name)
         self.before: dict[str, service_units.UnitState] = {}
@@ -331,7 +335,7 @@ class ProcessFault(Fault):
         """Apply the fault, then start whatever must keep running until its end."""
         undo = self.undo()
         ACTIVE.add(self.name, undo)
-        containers = engine_containers.outside_units(self.before) if self.hold else []
+        hosted = self._hosted_runs() if self.hold else {}
         self.began_s = time.monotonic()
         if self.action == "pause":
             self.hits.stop_all()
@@ -347,8 +351,8 @@ class ProcessFault(Fault):
             self._restart()
         if self.action == "crash_loop":
             self._keep(self.hits.kill_all, float(self.program["interval_s"]))
-        if containers:
-            self._keep(partial(self._end_new_runs, {one.invocation for one in containers}), PAUSE_LOOK_S)
+        if hosted:
+            self._keep(partial(self._end_new_runs, hosted), PAUSE_LOOK_S)
         if self.hold:
             # A busy systemd must not postpone the start in the ledger.
             threading.Thread(target=self._keep_down, daemon=True).start()
@@ -357,11 +361,18 @@ class ProcessFault(Fault):
         self.keeper = Keeper(self.marker, step, interval_s)
         self.keeper.start()
 
+    def _hosted_runs(self) -> dict[str, int]:
+        """Return the main process of each container or program that runs for the units, by its invocation."""
+        containers = engine_containers.outside_units(self.before)
+        programs = hosted_units.named(list(filter(is_program, self.before)))
+        runs = {container.invocation: container.pid for container in containers}
+        return runs | {one.invocation: one.pid for one in programs.values() if one.pid}
+
     def _end_new_runs(self, earlier: Collection[str]) -> None:
-        """Kill a container that its policy has restarted before its engine was told to stop it."""
-        for container in engine_containers.outside_units(self.before):
-            if container.invocation not in earlier:
-                self.hits.send(signal.SIGKILL, list(filter(None, [processes.read_process(container.pid)])))
+        """Kill a container or a program that was restarted before its host was told to stop it."""
+        for invocation, pid in self._hosted_runs().items():
+            if invocation not in earlier:
+                self.hits.send(signal.SIGKILL, list(filter(None, [processes.read_process(pid)])))
 
     def _restart(self) -> None:
         done = service_units.systemctl("restart", "--no-block", "--", *self.before)
@@ -465,20 +476,28 @@ class ProcessFault(Fault):
 
         systemd starts a unit only when it has stopped, so the time counts from then. The units that went down
         with it must have finished stopping too, or they would disturb the next run.
+        A unit that has waited all that time for its `RestartSec` is rid of the fault, too. The judge decides
+        whether it comes back in time.
         """
+        pending = await asyncio.to_thread(_process_units.pending_restarts, self.undo())
         deadline_s = time.monotonic() + RECOVERY_S
         latest_s = deadline_s + LONGEST_STOP_S
+        if pending:
+            await asyncio.sleep(UNAIDED_S)
+            still_pending = await asyncio.to_thread(_process_units.pending_restarts, self.undo())
+            self.restarts_unaided = pending <= still_pending
         while True:
             others = ACTIVE.records(but=self.name)
-            are_up, is_stopping = await asyncio.get_running_loop().run_in_executor(
-                None, _process_units.recovery_of, self.undo(), others
-            )
+            are_up, is_stopping = await asyncio.to_thread(_process_units.recovery_of, self.undo(), others)
             if are_up and not is_stopping:
                 return True
             if is_stopping:
                 deadline_s = min(time.monotonic() + RECOVERY_S, latest_s)
             if time.monotonic() > deadline_s:
-                return False
+                are_due, is_stopping = await asyncio.to_thread(
+                    _process_units.recovery_of, self.undo(), others, pending
+                )
+                return are_due and not is_stopping
             await asyncio.sleep(STOPPING_LOOK_S if is_stopping else RECOVERY_LOOK_S)
 
 

@@ -12,19 +12,20 @@ import asyncio
 import contextlib
 import os
 import re
-import time
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from functools import partial
 from pathlib import Path
 from typing import Any, ClassVar, Optional
 
 from ..cluster_view import ClusterView
-from ..fault import ERRORS_BESIDE_IO, UNIT, Context, Fault, Row, Targets
+from ..fault import ERRORS_BESIDE_IO, UNIT, Context, FailingStorage, Row, Targets
 from ..fault_variant import Variant, levels
 from ..linux import mounts, service_units
 from ..linux.files import lock_folder
 from ..mistake import Mistake
 from ..oci.installed import path_inside
 from ..values import Parameter, choice, described, parse_bytes, text, whole
+from ..waiting import wait_until
 from . import _containers, _file_damage, _process_markers, _process_words, _read_only
 
 TRACE_PREFIX = "foundation_testbed_storage_"
@@ -79,7 +80,7 @@ def _file(value: object) -> str:
     return RANDOM if value == RANDOM else absolute(value)
 
 
-class Storage(Fault):
+class Storage(FailingStorage):
     """One change of a node's storage.
 
     `program` holds `action`, `unit`, and the action's own parameters: `path`, or `file` with `size` or
@@ -190,16 +191,6 @@ class Storage(Fault):
     def inexcusable_signals(program: Mapping[str, Any]) -> Collection[str]:
         """Return no signal for damaged data: a server that trusts its own files may fail in any way."""
         return ERRORS_BESIDE_IO if program["action"] == "read_only" else ()
-
-    @staticmethod
-    def excuses_exit(program: Mapping[str, Any], unit: str) -> bool:
-        """Return True: a server may give up on damaged or read-only data."""
-        return True
-
-    @staticmethod
-    def excuses_log_errors(params: Mapping[str, Any]) -> bool:
-        """Return True: data is damaged, or writes may fail."""
-        return True
 
     @staticmethod
     def corrupts_data(params: Mapping[str, Any]) -> bool:
@@ -349,7 +340,7 @@ class Storage(Fault):
         """Whether the unit runs again, if it ran before."""
         if self.unit is None or not self.unit_was_up:
             return True
-        return await asyncio.get_running_loop().run_in_executor(None, _up_within, self.unit, RECOVERY_S)
+        return bool(await asyncio.to_thread(wait_until, partial(_has_recovered, self.unit), RECOVERY_S, 0.1))
 
 
 def _from_data(cluster: ClusterView, node: str, given_units: Sequence[str]) -> dict[str, Any]:
@@ -441,13 +432,8 @@ def _started(entry: Mapping[str, Any]) -> Iterator[None]:
             service_units.start([entry["unit"]])
 
 
-def _up_within(unit: str, timeout_s: float) -> bool:
-    deadline = time.monotonic() + timeout_s
-    while not service_units.show([unit])[0].up and not _kept_down(unit):
-        if time.monotonic() > deadline:
-            return False
-        time.sleep(0.1)
-    return True
+def _has_recovered(unit: str) -> bool:
+    return service_units.show([unit])[0].up or _kept_down(unit)
 
 
 FAULT = Storage

@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any, Optional
 
 from ..agent.enrolment import NotEnrolled, enrolled_in
+from ..calls.sockets import listening_ports
 from ..shortfall import Shortfall
 from . import files, packages
 from .command import HostError, ask, do, last_words
@@ -75,7 +76,7 @@ def plan(wanted: Wanted, record: Record) -> Plan:
         problem = f"dpkg was interrupted here ({', '.join(sorted(there.broken))}); repair it first"
         refusals.append(Shortfall(problem, "dpkg --configure --pending"))
     if not record:
-        refusals += map(Shortfall, ports_in_use(wanted.ports, listening()))
+        refusals += map(Shortfall, ports_in_use(wanted.ports, set(listening_ports())))
     enrolled = record.data.get("state") == "enrolled" and not missing
     return Plan(refusals, dict(changes.install), enrolled, bool(record) and not enrolled)
 
@@ -157,23 +158,6 @@ def in_use(wanted: Wanted, recorded: Mapping[str, Any]) -> list[Shortfall]:
                 Shortfall(f"{path} already contains data ({names}); move it, or leave this host out")
             )
     return reasons
-
-
-def listening(proc: Path = Path("/proc/net")) -> set[int]:
-    """Return all TCP ports that processes listen on."""
-    tables = [proc / name for name in ("tcp", "tcp6")]
-    return {
-        port
-        for table in tables
-        if table.exists()
-        for port in parse_listening(table.read_text(encoding="ascii"))
-    }
-
-
-def parse_listening(table: str) -> set[int]:
-    """Return the ports of listening sockets in the text of /proc/net/tcp. Pure."""
-    rows = (line.split() for line in table.splitlines()[1:])
-    return {int(row[1].rpartition(":")[2], 16) for row in rows if len(row) > 3 and row[3] == "0A"}
 
 
 def ports_in_use(ports: Mapping[str, int], taken: set[int]) -> list[str]:

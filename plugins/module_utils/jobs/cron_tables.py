@@ -8,12 +8,11 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from .schedules import read_schedule
+
 AT_BOOT = "@reboot"
-NICKNAMES = (AT_BOOT, "@yearly", "@annually", "@monthly", "@weekly", "@daily", "@midnight", "@hourly")
-RANGES = ((0, 59), (0, 23), (1, 31), (1, 12), (0, 7))
 _VARIABLE = re.compile(r"""\s*(?P<name>[A-Za-z_]\w*)\s*=\s*(?P<quote>["']?)(?P<value>.*?)(?P=quote)\s*""")
 _JOB = re.compile(r"\s*(?P<schedule>@\S+|(?:\S+\s+){4}\S+)\s+(?P<rest>\S.*)")
-_PART = re.compile(r"(?:\*|(?P<first>\d+|[a-z]{3,9})(?:-(?P<last>\d+|[a-z]{3,9}))?)(?:/0*[1-9]\d*)?", re.I)
 _QUOTED = re.compile("'[^']*'" + '|"[^"]*"')
 _ANSIBLES_NAME = re.compile(r"#Ansible: (.+)")
 
@@ -30,24 +29,10 @@ class CronLine(NamedTuple):
     variables: dict[str, str]
 
     @property
-    def is_valid(self) -> bool:
-        """Whether every cron takes its schedule."""
-        fields = self.schedule.split()
-        if len(fields) != len(RANGES):
-            return self.schedule in NICKNAMES
-        return all(_is_valid(field, *limits) for field, limits in zip(fields, RANGES))
-
-
-def _is_valid(field: str, lowest: int, highest: int) -> bool:
-    takes_names = highest in (7, 12)
-    for part in field.split(","):
-        match = _PART.fullmatch(part)
-        if match is None:
-            return False
-        for end in filter(None, match.groups()):
-            if not (lowest <= int(end) <= highest if end.isdecimal() else takes_names):
-                return False
-    return True
+    def is_plain(self) -> bool:
+        """Whether every cron reads its schedule in the same way."""
+        schedule = read_schedule(self.schedule)
+        return schedule.is_plain if schedule else self.schedule == AT_BOOT
 
 
 def cron_lines(table: str) -> Iterator[CronLine]:
@@ -68,18 +53,31 @@ def cron_lines(table: str) -> Iterator[CronLine]:
 def with_job_due(table: str, number: int, shell: str) -> str:
     """Return a table in which one job runs when cron starts, through another `shell`, and no other job does.
 
-    All that makes cron ignore a table stays: a line that it cannot read, and a missing last newline.
+    All that may make cron ignore a table stays, for cron to judge: a schedule that is not plain, though
+    without its command, and a missing last newline.
     """
     lines = table.split("\n")
     for job in cron_lines(table):
-        if job.is_valid:
-            lines[job.number - 1] = f"SHELL={shell}\n{AT_BOOT} {job.rest}" if job.number == number else "#"
+        kept = [] if job.is_plain else [_without_command(job)]
+        if job.number == number and read_schedule(job.schedule):
+            kept += [f"SHELL={shell}", f"{AT_BOOT} {job.rest}"]
+        lines[job.number - 1] = "\n".join(kept) or "#"
     if lines[-1] == "#":  # cron overlooks a last comment, but not a last job
         lines[-1] = "0 0 31 2 * root"
     return "\n".join(lines)
 
 
-def programs_of(command: str) -> list[str]:
+def _without_command(job: CronLine) -> str:
+    """A user's table has no field for the user, but `root` is no program either."""
+    return f"{job.schedule} root true" if job.schedule else job.rest
+
+
+def runs_periodic_folder(command: str) -> bool:
+    """Return whether a command runs the scripts of a folder such as /etc/cron.daily."""
+    return bool(re.search(r"run-parts.*/etc/cron\.(hourly|daily|weekly|monthly|yearly)\b", command))
+
+
+def _programs_of(command: str) -> list[str]:
     """Return the words of a shell command that seem to be programs."""
     programs = []
     for part in re.split(r"[;&|`(){}]|\bthen\b|\bdo\b", _QUOTED.sub("''", command)):
@@ -90,6 +88,6 @@ def programs_of(command: str) -> list[str]:
 
 def main_program(command: str) -> str:
     """Return the name of the program that a command is for. Its arguments may have a password."""
-    names = [program.rpartition("/")[2] for program in programs_of(command)]
+    names = [program.rpartition("/")[2] for program in _programs_of(command)]
     helpers = ("cd", "test", "sleep", "perl", "if", "command", "source", "set", "export", "umask", "date")
     return next((name for name in names if name not in helpers), names[0] if names else "a command")

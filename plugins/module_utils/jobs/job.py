@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A scheduled job, as a host describes it to the controller."""
+"""A scheduled job and its state, as a host describes them to the controller."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import contextlib
 import re
 from collections.abc import Iterable
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, Optional
 
 MAX_SCRIPT_BYTES = 2**17
 MAX_FILES = 20
@@ -29,9 +29,36 @@ class Job(NamedTuple):
     """The same on hosts that start it at the same instant; empty if its start is random."""
     blocker: str = ""
     """Why it can never run."""
+    flaw: str = ""
+    """What is wrong with its schedule, as a clause with the job as its subject."""
     is_own: bool = False
     """Whether it lies where no package puts a job."""
     mentions_acme: bool = False
+
+
+class JobState(NamedTuple):
+    """How far a job has got. One that has ended has a `status`, a `blocker` or an `obstacle`."""
+
+    has_ended: bool = True
+    status: Optional[int] = None
+    output: str = ""
+    blocker: str = ""
+    """Why the system does not start it."""
+    obstacle: str = ""
+    """Why it cannot be judged."""
+    is_skipped: bool = False
+    """Whether that obstacle is a condition of its own, as on a standby."""
+    hidden: str = ""
+    """A failure inside it that its status does not show."""
+    missing: str = ""
+    """A command that it could not start."""
+    mistake: str = ""
+    """A known cause of its failure."""
+    flaw: str = ""
+    """A harm that it has done, as a clause with the job as its subject."""
+
+
+RUNNING = JobState(has_ended=False)
 
 
 def scripts_in(command: str) -> dict[str, str]:

@@ -11,9 +11,10 @@ import shutil
 import subprocess
 from collections.abc import Sequence
 from pathlib import Path
-from typing import Any
 
 from ..linux.service_units import systemctl
+from . import watching
+from .job import RUNNING, JobState
 
 FOLDER = Path("/var/lib/foundation-testbed-job")
 """A job's user must reach it, unlike the testbed's own folders."""
@@ -44,10 +45,14 @@ def write_program(path: Path, script: str) -> None:
     path.chmod(0o755)
 
 
-def start_unit(command: Sequence[str], limit_s: float, properties: Sequence[str] = ()) -> None:
+def start_unit(
+    command: Sequence[str], limit_s: float, properties: Sequence[str] = (), is_watched: bool = False
+) -> None:
     """Start a command in a new unit; raises RuntimeError. Daemons that it starts outlive that unit."""
     unit = f"foundation-testbed-job-{secrets.token_hex(4)}.service"
     UNIT_FILE.write_text(unit, encoding="ascii")
+    if is_watched:
+        watching.start(watching.SYSTEMD, unit, limit_s, SHELL.name)
     settings = ["KillMode=process", f"RuntimeMaxSec={limit_s:.0f}", *properties]
     options = ["--quiet", "--collect", f"--unit={unit}", *(f"--property={line}" for line in settings)]
     done = subprocess.run(
@@ -71,16 +76,21 @@ def own_unit() -> str:
     return UNIT_FILE.read_text(encoding="ascii")
 
 
-def command_state() -> dict[str, Any]:
+def command_state() -> JobState:
     """Return whether the last command has ended, with its status and the end of its output."""
     is_running = not systemctl("is-active", "--quiet", "--", own_unit()).returncode
     status = _read_end(RESULTS / "status").strip()
     output = _read_end(RESULTS / "output")
     if status.isdecimal():
-        return {"has_ended": True, "status": int(status), "output": output}
+        return JobState(status=int(status), output=output)
     if is_running:
-        return {"has_ended": False}
-    return {"has_ended": True, "obstacle": "it was ended before its time, as by a reboot", "output": output}
+        return RUNNING
+    return JobState(obstacle="it was ended before its time, as by a reboot", output=output)
+
+
+def watched_state() -> JobState:
+    """Return the same for a job of cron or anacron, with what its processes have done."""
+    return watching.completed(command_state(), ignores_status=True)
 
 
 def stop_unit(kills_all: bool) -> None:

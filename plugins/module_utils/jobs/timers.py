@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import pwd
 import re
 import time
 from collections.abc import Iterator, Mapping, Sequence
@@ -14,10 +15,11 @@ from pathlib import Path
 from typing import Any, Optional
 
 from ..linux.service_units import systemctl
-from . import supervising
-from .job import Job, mentions_acme, scripts_in
+from . import supervising, watching
+from .job import RUNNING, Job, JobState, mentions_acme, scripts_in
+from .schedules import EVERY_MINUTE
 
-HOUSEKEEPING = ("foundation-testbed-*", "systemd-tmpfiles-clean.timer", "*@.timer")
+HOUSEKEEPING = ("foundation-testbed-*", "systemd-tmpfiles-clean.timer", "anacron.timer", "*@.timer")
 LINGERING = Path("/var/lib/systemd/linger")
 ROTATION = "logrotate.service"
 FORCING = Path(f"/run/systemd/system/{ROTATION}.d/foundation-testbed.conf")
@@ -91,9 +93,15 @@ def _job_of(name: str, timer: Properties, user: str) -> Job:
         title=name,
         schedule="" if is_random else " ".join(calendar),
         blocker="" if "obstacle" in handle else blocker_of(timer, service),
+        flaw=_flaw_of(calendar),
         is_own=timer.get("FragmentPath", "").startswith(("/etc/", "/home/", "/root/")),
         mentions_acme=mentions_acme([name, commands, *scripts.values()]),
     )
+
+
+def _flaw_of(calendar: Sequence[str]) -> str:
+    has_single_hour = len(calendar) == 1 and re.search(r" \d\d:\*:", calendar[0])
+    return f"{EVERY_MINUTE}, as {calendar[0].strip()} names no minute" if has_single_hour else ""
 
 
 def blocker_of(timer: Properties, service: Properties) -> str:
@@ -114,17 +122,24 @@ def blocker_of(timer: Properties, service: Properties) -> str:
     return "its timer has no next time" if timer.get("SubState") == "elapsed" else ""
 
 
-def start_job(handle: dict[str, Any]) -> dict[str, Any]:
+def start_job(handle: dict[str, Any], limit_s: float) -> dict[str, Any]:
     """Start a timer's service, and return its handle from now on; raises RuntimeError or OSError."""
     if handle["service"] == ROTATION and not handle["user"]:
         _force_rotation()
     before = _show(handle["service"], OF_A_SERVICE, handle["user"])
     earlier_start = before.get(STARTED) if before.get("ActiveState") in AT_REST else None
+    watching.start(_manager_pid(handle["user"]), handle["service"], limit_s)
     began_s = time.time()
     done = systemctl(*_manager(handle["user"]), "start", "--no-block", "--", handle["service"])
     if done.returncode:
         raise RuntimeError(done.stderr.strip())
     return {**handle, "began_s": began_s, "earlier_start": earlier_start}
+
+
+def _manager_pid(user: str) -> int:
+    if not user:
+        return watching.SYSTEMD
+    return int(_show(f"user@{pwd.getpwnam(user).pw_uid}.service", "MainPID", "")["MainPID"])
 
 
 def _force_rotation() -> None:
@@ -135,20 +150,18 @@ def _force_rotation() -> None:
         systemctl("daemon-reload")
 
 
-def job_state(handle: dict[str, Any]) -> dict[str, Any]:
+def job_state(handle: dict[str, Any]) -> JobState:
     """Return whether a timer's service has ended, with its status and its output."""
     service = _show(handle["service"], OF_A_SERVICE, handle["user"])
     has_failed = service.get("Result") != "success"
     is_at_rest = service.get("ActiveState") in AT_REST or service.get("SubState") == "exited"
     if service.get("Job") or not (is_at_rest or has_failed):
-        return {"has_ended": False}
+        return RUNNING
     is_skipped = service.get("ConditionResult") == "no" or service.get("Result") == "exec-condition"
     if is_skipped or service.get(STARTED) == handle["earlier_start"]:
         failure = None if is_skipped else _failed_requirement(service, handle)
-        return failure or {
-            "has_ended": True,
-            "obstacle": "a condition of its service is not met, or a mount or a device is missing",
-        }
+        obstacle = "a condition of its service is not met, or a mount or a device is missing"
+        return failure or JobState(obstacle=obstacle, is_skipped=is_skipped)
     unit = (
         f"_SYSTEMD_USER_UNIT={handle['service']}" if handle["user"] else f"_SYSTEMD_UNIT={handle['service']}"
     )
@@ -157,17 +170,17 @@ def job_state(handle: dict[str, Any]) -> dict[str, Any]:
     if has_failed and not output.strip():  # the journal may not learn the unit of a short process
         output = supervising.journal_of(since, f"--unit={handle['service']}")
     status = max(int(service.get("ExecMainStatus") or 0), 1) if has_failed else 0
-    return {"has_ended": True, "status": status, "output": output}
+    return watching.completed(JobState(status=status, output=output), ignores_status=False)
 
 
-def _failed_requirement(service: Properties, handle: dict[str, Any]) -> Optional[dict[str, Any]]:
+def _failed_requirement(service: Properties, handle: dict[str, Any]) -> Optional[JobState]:
     """Return the state of a job that systemd has not started, as a service that it requires has failed."""
     required = " ".join(service.get(key, "") for key in ("Requires", "Requisite", "BindsTo")).split()
     for unit in (name for name in required if name.endswith(".service")):
         if _show(unit, "ActiveState", handle["user"]).get("ActiveState") == "failed":
             field = "_SYSTEMD_USER_UNIT" if handle["user"] else "_SYSTEMD_UNIT"
             log = supervising.journal_of(f"--since=@{handle['began_s']:.3f}", f"{field}={unit}")
-            return {"has_ended": True, "status": 1, "output": f"It requires {unit}, which has failed.\n{log}"}
+            return JobState(status=1, output=f"It requires {unit}, which has failed.\n{log}")
     return None
 
 

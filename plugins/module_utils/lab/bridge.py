@@ -16,7 +16,8 @@ from pathlib import Path
 from typing import Any, Optional
 
 from ..shortfall import Shortfall, joined
-from .command import LabError, run, wait_until
+from ..waiting import wait_until
+from .command import LabError, run
 
 # The ioctl that sets the flags of a link (netdevice(7)).
 SIOCSIFFLAGS = 0x8914
@@ -73,12 +74,12 @@ def require_free(name: str, gateway: str, subnet: str) -> None:
         )
 
 
-def ensure(testbed_id: str, gateway: str, subnet: str) -> bool:
-    """Create the bridge with this machine's address; returns whether anything changed. Raises LabError."""
+def ensure(testbed_id: str, gateway: str, subnet: str) -> None:
+    """Create the bridge with this machine's address, unless it exists. Raises LabError."""
     name = bridge_name(testbed_id)
     require_free(name, gateway, subnet)
     if present(name):
-        return False
+        return
     refuse_dropping_firewall(name)
     prefix = ipaddress.ip_network(subnet).prefixlen
     # Without an address of its own, a bridge takes that of a port, and loses it when that node is off.
@@ -86,27 +87,19 @@ def ensure(testbed_id: str, gateway: str, subnet: str) -> bool:
     run(["ip", "link", "add", name, "address", mac, "type", "bridge"])
     run(["ip", "address", "add", f"{gateway}/{prefix}", "dev", name])
     run(["ip", "link", "set", name, "up"])
-    return True
 
 
-def remove(testbed_id: str) -> bool:
-    """Remove the bridge; returns whether it was there."""
+def remove(testbed_id: str) -> None:
+    """Remove the bridge, if it exists."""
     name = bridge_name(testbed_id)
-    if not present(name):
-        return False
-    run(["ip", "link", "delete", name])
-    return True
+    if present(name):
+        run(["ip", "link", "delete", name])
 
 
 def remove_port(index: int, patience_s: float = 5.0) -> None:
     """Wait until the link of a killed node is gone, and remove it if it stays."""
-
-    def gone() -> bool:
-        return _name_of(index) is None
-
-    if not wait_until(gone, patience_s):
-        with contextlib.suppress(LabError):  # it may disappear at this moment
-            run(["ip", "link", "delete", str(_name_of(index))])
+    if not wait_until(lambda: _name_of(index) is None, patience_s):
+        cut_port(index)
 
 
 def silence_port(index: int) -> None:

@@ -11,7 +11,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Optional
 
-from .command import LabError, run, wait_until
+from ..waiting import wait_until
+from .command import LabError, run
 
 CPU_PERIOD_US = 100_000
 CONTROLLERS = ("memory", "cpu", "pids")

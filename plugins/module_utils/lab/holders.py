@@ -8,6 +8,7 @@ import contextlib
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from ..linux.files import text_of
 from ..linux.processes import PROC, everyone, read_process
 from ..words import first_few, listed, printable
 from .command import LabError
@@ -41,7 +42,4 @@ def _used_paths(process: Path) -> Iterator[Path]:
 
 def _mounts(pid: int, devices: Sequence[str]) -> bool:
     """Return whether a process still sees a mount of a device, in a mount namespace of its own."""
-    with contextlib.suppress(OSError):
-        lines = (PROC / str(pid) / "mounts").read_text(errors="replace").splitlines()
-        return any(line.split()[0] in devices for line in lines)
-    return False
+    return any(line.split()[0] in devices for line in text_of(PROC / str(pid) / "mounts").splitlines())

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ..linux.files import lock_file, read_json
-from .command import LabError, run
+from .command import LabError, remove_tree
 from .command_lock import all_holders, deciding_alone
 
 ROOT_FILE_SYSTEMS = "root file systems"
@@ -104,4 +104,4 @@ def _remove(path: Path) -> None:
         unfinished = path.with_name(f"{0:016x}.building")  # the next build removes such a folder, too
         _remove(unfinished)
         path = path.rename(unfinished)
-    run(["rm", "--recursive", "--force", "--one-file-system", "--", str(path)])
+    remove_tree(path)

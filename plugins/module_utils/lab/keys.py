@@ -4,10 +4,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from pathlib import Path
 
 from ..linux.files import write_text
 from .command import run
+from .paths import LabPaths
 
 
 def ensure_key(path: Path, comment: str) -> str:
@@ -15,6 +17,11 @@ def ensure_key(path: Path, comment: str) -> str:
     if not path.exists():
         path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
         run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", str(path)])
+    return public_key(path)
+
+
+def public_key(path: Path) -> str:
+    """Return the public line of the key pair at `path`."""
     return path.with_name(path.name + ".pub").read_text(encoding="utf-8").strip()
 
 
@@ -24,10 +31,15 @@ def known_hosts_line(names: list[str], public_line: str) -> str:
     return f"{','.join(names)} {kind} {key}"
 
 
-def write_known_hosts(path: Path, lines: list[str]) -> bool:
-    """Replace known_hosts atomically; returns whether it changed."""
+def write_known_hosts(path: Path, lines: list[str]) -> None:
+    """Replace known_hosts atomically, unless it has these lines."""
     text = "".join(f"{line}\n" for line in sorted(lines))
-    if path.exists() and path.read_text(encoding="utf-8") == text:
-        return False
-    write_text(path, text)
-    return True
+    if not path.exists() or path.read_text(encoding="utf-8") != text:
+        write_text(path, text)
+
+
+def ensure_host_keys(lab: LabPaths, hosts: Mapping[str, str]) -> None:
+    """Create the missing keys of some hosts, given with their addresses, and write known_hosts."""
+    keys = {name: ensure_key(lab.host_key(name), name) for name in hosts}
+    lines = [known_hosts_line([name, address], keys[name]) for name, address in hosts.items()]
+    write_known_hosts(lab.ssh / "known_hosts", lines)

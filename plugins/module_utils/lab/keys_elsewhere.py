@@ -10,8 +10,9 @@ import socket
 from collections.abc import Sequence
 from typing import Optional
 
+from ..linux.files import text_of
 from . import owner
-from .keys import ensure_key, write_known_hosts
+from .keys import ensure_key, public_key, write_known_hosts
 from .lock import locked
 from .paths import LabPaths
 
@@ -32,7 +33,7 @@ class KeysElsewhere:
             owner.require(self.paths, self.owner)
             changed = not self.key.exists() or self._differs(known_hosts)
             if check_mode:
-                return changed, self._public() if self.key.exists() else ""
+                return changed, public_key(self.key) if self.key.exists() else ""
             owner.write(self.paths, self.owner)
             comment = f"foundation-testbed-{self.paths.testbed_id}@{socket.gethostname()}"
             public = ensure_key(self.key, comment)
@@ -54,11 +55,4 @@ class KeysElsewhere:
     def _differs(self, known_hosts: Optional[Sequence[str]]) -> bool:
         if known_hosts is None:
             return False
-        try:
-            lines = (self.paths.ssh / "known_hosts").read_text(encoding="utf-8").splitlines()
-        except OSError:
-            lines = []
-        return lines != sorted(known_hosts)
-
-    def _public(self) -> str:
-        return self.key.with_name(self.key.name + ".pub").read_text(encoding="utf-8").strip()
+        return text_of(self.paths.ssh / "known_hosts").splitlines() != sorted(known_hosts)

@@ -27,6 +27,7 @@ ROOT_SERVER = b"\x01a\x0croot-servers\x03net\x00"
 """A name in the wire format of DNS."""
 FOLDER = "etc/foundation-testbed-twin"
 UNITS = "etc/systemd/system/foundation-testbed"
+SUDO_RULES = "etc/sudoers.d/foundation-testbed"
 NETWORK_UNIT = f"{UNITS}-site.service"
 """The only file of a twin's host that has its address in the lab."""
 SSHD = "foundation-testbed-sshd"
@@ -91,7 +92,8 @@ def site_files(name: str, site: SiteNode, lab_address: str, authorized_key: str)
         "etc/hosts": _lines("127.0.0.1 localhost", "::1 localhost ip6-localhost", *_host_lines(name, site)),
         "etc/resolv.conf": f"nameserver {site.nameserver}\n",
     }
-    return {path: (text, 0o644) for path, text in texts.items()}
+    # `visudo -c` refuses a file of sudo with any other mode.
+    return {path: (text, 0o440 if path == SUDO_RULES else 0o644) for path, text in texts.items()}
 
 
 def apt_files() -> Files:
@@ -205,9 +207,7 @@ def _server_files(site: SiteNode, authorized_key: str) -> dict[str, str]:
         "etc/unbound/unbound.conf.d/foundation-testbed.conf": _lines(
             "server:", "  val-permissive-mode: yes", "  qname-minimisation: no"
         ),
-        "etc/sudoers.d/foundation-testbed": _lines(
-            *(f'"{user}" ALL=(ALL:ALL) NOPASSWD: ALL' for user in site.users)
-        ),
+        SUDO_RULES: _lines(*(f'"{user}" ALL=(ALL:ALL) NOPASSWD: ALL' for user in site.users)),
     }
 
 

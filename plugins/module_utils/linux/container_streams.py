@@ -17,7 +17,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import IO, Any, NamedTuple, Optional, cast
 from urllib.parse import urlencode
 
-from . import engine_containers, service_units
+from . import engine_containers
 from .engine_containers import DOCKER, PODMAN, STARTERS, Container, wall_ns
 
 DOCKER_SOCKET = "/run/docker.sock"
@@ -105,7 +105,8 @@ def frames_in(stream: IO[bytes]) -> Iterator[bytes]:
 
 def is_reachable(engine: str) -> bool:
     """Return whether an engine can be asked. A connection must not start Docker through its socket."""
-    return engine == PODMAN or service_units.show([STARTERS[DOCKER]])[0].active in ("active", "reloading")
+    is_active = ["systemctl", "is-active", "--quiet", STARTERS[DOCKER]]
+    return engine == PODMAN or subprocess.run(is_active, check=False).returncode == 0
 
 
 def _stamp(at_ns: int) -> str:

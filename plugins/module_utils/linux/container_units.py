@@ -5,34 +5,71 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import subprocess
 import time
+from collections.abc import Iterator
+from dataclasses import dataclass
 from pathlib import Path
-from typing import NamedTuple
 
 from ..paths import STATE
+from . import container_streams, unit_jobs
 from .engine_containers import DOCKER, PODMAN, STARTERS, Container, containers
 from .files import sync, write_json
+from .unit_jobs import AT_BOOT, Starter
 
-TRANSIENT_UNITS = Path("/run/systemd/transient")
 STOPPED = STATE / "stopped-containers"
 """Has a note on each container that a fault has stopped. Docker remembers a stop beyond a reboot."""
-JOB_PREFIX = "foundation-testbed-container-"
-JOB_S = 120
 FIRST_SIGNAL_STATUS = 129
 """An engine reports the signal n as the status 128 + n."""
 RESTART = {"unless-stopped": "always"}
 """systemd's name for a policy, where that differs."""
-AT_BOOT = {DOCKER: ("always", "unless-stopped"), PODMAN: ("always",)}
-"""The policies under which an engine starts a container at every boot."""
 
 
-class Starter(NamedTuple):
-    """The state of the unit that starts an engine's containers."""
+@dataclass(frozen=True)
+class ContainerUnit:
+    """A container as a `HostedUnit`."""
 
-    is_up: bool
-    is_starting: bool
+    container: Container
+
+    @property
+    def starter(self) -> str:
+        """The unit that starts its engine's containers."""
+        return STARTERS[self.container.engine]
+
+    @property
+    def pid(self) -> int:
+        """Its first process; 0 unless it runs."""
+        return self.container.pid
+
+    @property
+    def invocation(self) -> str:
+        """What tells its last start from any other."""
+        return self.container.invocation
+
+    def properties(self, starter: Starter) -> dict[str, str]:
+        """Return what `systemctl show` would print."""
+        return properties(self.container, starter)
+
+    def command(self, verb: str) -> list[str]:
+        """Return the command that starts, stops or restarts it."""
+        return [self.container.engine, verb, self.container.id]
+
+    def run_job(self, verb: str, waits: bool) -> subprocess.CompletedProcess[str]:
+        """Start, stop or restart it after its earlier jobs."""
+        return run_job(self.container, verb, waits)
+
+    def last_lines(self, since_ns: int) -> Iterator[tuple[int, bytes]]:
+        """Yield the time and the text of each line of its log; raises OSError."""
+        return container_streams.log_lines(self.container, since_ns, follows=False)
+
+
+def policies_started_by(commands: str) -> tuple[str, ...]:
+    """Return the policies that the filters in the commands of podman-restart.service select. Pure."""
+    if "should-start-on-boot=true" in commands:
+        return AT_BOOT
+    return tuple(re.findall(r"restart-policy=([a-z-]+)", commands)) or ("always",)
 
 
 def states_of(container: Container, runs: bool, job: str, starter: Starter) -> tuple[str, str]:
@@ -53,7 +90,7 @@ def _is_about_to_start(container: Container, starter: Starter) -> bool:
         return False
     if not starter.is_starting:
         return container.is_meant_to_run and (starter.is_up or container.engine == PODMAN)
-    if container.policy in AT_BOOT[container.engine]:
+    if container.policy in starter.policies:
         return container.policy == "always" or not container.was_stopped
     return container.engine == DOCKER and (container.is_meant_to_run or container.status != 0)
 
@@ -68,7 +105,7 @@ def result_of(status: int) -> str:
 def properties(container: Container, starter: Starter) -> dict[str, str]:
     """Return what `systemctl show` would print for a container."""
     pid = container.pid
-    job = next(map(_verb_of, _jobs(container)), "")
+    job = unit_jobs.next_verb(container.id[:12])
     active, sub = states_of(container, pid > 0, job, starter)
     started_us = str(_started_us(container))
     return {
@@ -86,7 +123,7 @@ def properties(container: Container, starter: Starter) -> dict[str, str]:
         "Type": "simple",
         "Transient": "yes" if container.runs_once else "no",
         "Restart": RESTART.get(container.policy, container.policy),
-        "UnitFileState": "enabled" if container.policy in AT_BOOT[container.engine] else "disabled",
+        "UnitFileState": "enabled" if container.policy in starter.policies else "disabled",
         "ControlGroup": container.group,
     }
 
@@ -111,17 +148,8 @@ def lacks_client(container: Container) -> bool:
 
 
 def run_job(container: Container, verb: str, waits: bool = False) -> subprocess.CompletedProcess[str]:
-    """Start, stop or restart a container after its earlier jobs; the caller checks the exit status.
-
-    A job is a unit, so that it outlives the agent, and waits for the engine at a boot.
-    """
-    earlier = _jobs(container)
-    if earlier and _verb_of(earlier[-1]) == verb and not waits:
-        return subprocess.CompletedProcess(verb, 0, "", "")
+    """Start, stop or restart a container after its earlier jobs; the caller checks the exit status."""
     settings = [
-        "Type=oneshot",
-        f"TimeoutStartSec={JOB_S}",
-        f"After={' '.join([STARTERS[container.engine], *earlier])}",
         "UnsetEnvironment=INVOCATION_ID",  # or Podman leaves the container's monitor in this unit
         "KillMode=process",
     ]
@@ -132,16 +160,8 @@ def run_job(container: Container, verb: str, waits: bool = False) -> subprocess.
         STOPPED.mkdir(parents=True, exist_ok=True)
         write_json(note, container.unit, durable=True)
         sync(STOPPED)
-    command = [
-        "systemd-run",
-        "--quiet",
-        "--collect",
-        *([] if waits else ["--no-block"]),
-        f"--unit={JOB_PREFIX}{container.id[:12]}-{time.monotonic_ns():020}-{verb}",
-        *(f"--property={setting}" for setting in settings),
-        *(container.engine, verb, container.id),
-    ]
-    return subprocess.run(command, capture_output=True, text=True, check=False, timeout=2 * JOB_S)
+    command = [container.engine, verb, container.id]
+    return unit_jobs.run(container.id[:12], verb, command, STARTERS[container.engine], waits, settings)
 
 
 def start_stopped() -> None:
@@ -153,12 +173,3 @@ def start_stopped() -> None:
             run_job(container, "start")
     for name in stopped:
         (STOPPED / name).unlink(missing_ok=True)
-
-
-def _jobs(container: Container) -> list[str]:
-    """Return the units of a container's unfinished jobs, in their order."""
-    return sorted(path.name for path in TRANSIENT_UNITS.glob(f"{JOB_PREFIX}{container.id[:12]}-*.service"))
-
-
-def _verb_of(job: str) -> str:
-    return job.removesuffix(".service").rpartition("-")[2]

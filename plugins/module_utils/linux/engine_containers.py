@@ -304,7 +304,9 @@ def unit_in(groups: str) -> str:
 
 
 def _of_docker() -> Iterator[Container]:
-    for folder in _folders_in(_docker_root() / "containers"):
+    root = _docker_root()
+    remapped = root.glob("[0-9]*.[0-9]*") if os.access(root, os.R_OK) else ()  # by `userns-remap`
+    for folder in (one for store in (root, *remapped) for one in _folders_in(store / "containers")):
         with contextlib.suppress(OSError, ValueError, KeyError):  # it is being created or removed
             yield _read(folder / "config.v2.json", _docker_container)
 
@@ -363,7 +365,7 @@ def _of_podman(remembers: bool) -> list[Container]:
     except (OSError, ValueError, KeyError, subprocess.SubprocessError):
         return last
     if remembers:
-        _note(INSPECTED, json.dumps([version, list(map(asdict, fresh))]))
+        note_in_run(INSPECTED, json.dumps([version, list(map(asdict, fresh))]))
     return fresh
 
 
@@ -375,7 +377,7 @@ def _stored_answer(path: Path) -> tuple[object, list[Container]]:
     return version, [Container(**record) for record in records]
 
 
-def _note(path: Path, text: str) -> None:
+def note_in_run(path: Path, text: str) -> None:
     """Replace a file in /run, so that no other process or thread reads a part of it."""
     fresh = path.with_name(f".{path.name}.{threading.get_native_id()}")
     with contextlib.suppress(OSError):
@@ -395,7 +397,7 @@ def _find_owner(container: Container, clients: Sequence[Client], remembers: bool
     note = OWNERS / container.id
     owner = next((client.service for client in clients if waits_for(client, container)), "")
     if owner and remembers:
-        _note(note, owner)
+        note_in_run(note, owner)
     return owner or _text(note)
 
 

@@ -66,6 +66,14 @@ def sync(path: Path) -> None:
         os.close(handle)
 
 
+def text_of(path: Path) -> str:
+    """Return the text of a file; empty if it cannot be read, such as that of a process that has ended."""
+    try:
+        return path.read_text(encoding="utf-8", errors="replace")
+    except OSError:
+        return ""
+
+
 def read_json(path: Path) -> Any:
     """Return the content of a JSON file, or None if there is none; raises ValueError for invalid JSON."""
     try:

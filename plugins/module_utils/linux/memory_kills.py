@@ -4,12 +4,12 @@
 
 from __future__ import annotations
 
-import contextlib
 import re
 from pathlib import Path
 from typing import Any, Optional
 
 from . import own_limits
+from .files import text_of
 from .own_limits import group_file, key_of, limit_of, number_of
 
 COUNTERS = ("kills", "ooms", "limit_hits", "stalls")
@@ -27,7 +27,7 @@ def read_counters() -> dict[str, Any]:
     - `near_limit`: whether this node has ever used most of its limit.
     """
     contained = own_limits.in_container()
-    vmstat = _text(Path("/proc/vmstat"))
+    vmstat = text_of(Path("/proc/vmstat"))
     stalls = re.findall(r"^allocstall\w* (\d+)", vmstat, re.MULTILINE)
     shared = {"stalls": sum(map(int, stalls)) if stalls else None}
     if not contained:  # the root of a machine's control groups has no counters
@@ -47,12 +47,6 @@ def _was_near_limit() -> Optional[bool]:
     peak = number_of(group_file("memory", "memory.max_usage_in_bytes", "memory.peak"))
     limit = own_limits.memory_limit()
     return None if peak is None else limit is not None and peak >= NEAR_LIMIT * limit
-
-
-def _text(path: Path) -> str:
-    with contextlib.suppress(OSError):
-        return path.read_text(encoding="ascii")
-    return ""
 
 
 def kills_between(before: dict[str, Any], after: dict[str, Any]) -> Optional[dict[str, Any]]:

@@ -5,11 +5,12 @@
 from __future__ import annotations
 
 import re
-import subprocess
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Optional
+
+from .tools import run_tool
 
 MOUNTINFO = Path("/proc/self/mountinfo")
 
@@ -64,20 +65,14 @@ def below(mounts: Sequence[Mount], path: str) -> list[str]:
 
 def bind(source: str, point: str) -> None:
     """Mount one path over another; raises RuntimeError."""
-    _run("mount", "--bind", source, point)
+    run_tool("mount", "--bind", source, point)
 
 
 def remount(point: str, read_only: bool) -> None:
     """Make a bind mount read-only, or writable again; raises RuntimeError."""
-    _run("mount", "-o", f"remount,bind,{'ro' if read_only else 'rw'}", point)
+    run_tool("mount", "-o", f"remount,bind,{'ro' if read_only else 'rw'}", point)
 
 
 def unmount(point: str) -> None:
     """Remove the topmost mount, even if it is still in use; raises RuntimeError."""
-    _run("umount", "--lazy", point)
-
-
-def _run(*command: str) -> None:
-    done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=20)
-    if done.returncode != 0:
-        raise RuntimeError(f"{' '.join(command)}: {done.stderr.strip()}")
+    run_tool("umount", "--lazy", point)

@@ -13,11 +13,12 @@ import os
 import re
 import signal
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, Optional
 
-from . import engine_containers
+from . import engine_containers, supervisor_config, supervisor_programs, user_units
+from .supervisor_config import is_program, may_be_daemon
 
 PROC = Path("/proc")
 TICKS_PER_S = os.sysconf("SC_CLK_TCK")
@@ -44,6 +45,8 @@ class Process:
     name: str
     state: str
     unit: str = ""
+    outer_unit: str = ""
+    """The service in whose control group it runs, if its `unit` is a program of that service."""
 
     @property
     def key(self) -> tuple[int, int]:
@@ -100,8 +103,12 @@ def read_process(pid: int) -> Optional[Process]:
         unit = parse_unit(groups)
     except (OSError, ValueError):
         return None
-    unit = engine_containers.unit_in(groups) or unit
-    return None if state in ENDED else Process(pid, start, name, state, unit)
+    unit = engine_containers.unit_in(groups) or user_units.unit_in(groups) or unit
+    if state in ENDED:
+        return None
+    if may_be_daemon(unit) and (program := supervisor_programs.unit_of(pid, unit)):
+        return Process(pid, start, name, state, program, unit)
+    return Process(pid, start, name, state, unit)
 
 
 def live_thread(pid: int) -> int:
@@ -164,14 +171,18 @@ def session_of(pid: int) -> Optional[int]:
 
 
 def of_units(units: Iterable[str], program: Optional[str] = None) -> list[Process]:
-    """Return the processes in these units, or only those with the name of a `program`."""
+    """Return the processes in these units, or only those with the name of a `program`.
+
+    The unit of supervisord also has the processes of its programs.
+    """
     wanted = set(units)
-    processes = (read_process(pid) for pid in UnitGroups(wanted).pids())
-    return [
-        process
-        for process in processes
-        if process and process.unit in wanted and program in (None, process.name)
-    ]
+    own = []
+    for process in filter(None, map(read_process, UnitGroups(wanted).pids())):
+        if process.unit in wanted:
+            own.append(process)
+        elif process.outer_unit in wanted:
+            own.append(replace(process, unit=process.outer_unit, outer_unit=""))
+    return [process for process in own if program in (None, process.name)]
 
 
 def matching(pattern: str) -> list[Process]:
@@ -238,12 +249,17 @@ class UnitGroups:
     def refresh(self) -> None:
         """Look for new groups. Those of a unit that is down are expected in their usual place."""
         of_containers = [container.group for container in engine_containers.outside_units(self._units)]
+        programs = supervisor_config.definitions() if any(map(is_program, self._units)) else []
+        daemons = {one.daemon.unit for one in programs if one.unit in self._units}
         for top in self._tops:
             for group in filter(None, of_containers):
                 self._add(f"{top}{group}")
+            for of_user in user_units.named(self._units).values():
+                for group in user_units.groups_of(of_user, top):
+                    self._add(group)
             outer = _slices_in(top)
             slices = [*outer, *(inner for each in outer for inner in _slices_in(each))]
-            for unit in self._units:
+            for unit in (*self._units, *daemons):
                 self._lists.add(f"{top}/system.slice/{unit}/cgroup.procs")
                 for each in slices:
                     self._add(f"{each}/{unit}")

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Query and start the systemd services of this node, and the containers that count as services."""
+"""Query and start the systemd services of this node, and the hosted units that count as services."""
 
 from __future__ import annotations
 
@@ -13,9 +13,11 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from itertools import groupby
 
-from . import container_units, engine_containers, processes, systemd_bus
-from .engine_containers import DOCKER, STARTERS, Container, engine_of
+from . import container_units, engine_containers, hosted_units, processes, systemd_bus
+from .engine_containers import PODMAN, STARTERS
+from .hosted_units import HostedUnit, is_hosted
 from .managed_units import managed_units
+from .unit_jobs import Starter
 
 PROPERTIES = (
     "Id,LoadState,ActiveState,SubState,MainPID,NRestarts,InvocationID,ActiveEnterTimestampMonotonic,Job,"
@@ -57,6 +59,11 @@ class UnitState:
     def wanted(self) -> bool:
         """Whether it is running, is starting, or waits for systemd to restart it."""
         return self.active in STARTING
+
+    @property
+    def awaits_restart(self) -> bool:
+        """Whether it has ended, and starts again after its `RestartSec`."""
+        return self.sub.startswith("auto-restart")
 
     @property
     def sockets(self) -> list[str]:
@@ -141,21 +148,20 @@ def show(names: Sequence[str]) -> list[UnitState]:
     """Return the states of units, in the order of `names`; for an alias, the state has the real name."""
     if not names:
         return []
-    return [_with_containers(state) if state.name == STARTERS[DOCKER] else state for state in _states(names)]
+    return [_with_hosted(state) for state in _states(names)]
 
 
 def _states(names: Sequence[str]) -> list[UnitState]:
-    if not any(map(engine_of, names)):
+    if not any(map(is_hosted, names)):
         with contextlib.suppress(OSError, struct.error):  # systemctl also completes names, and needs no root
             return [state_in(message) for message in systemd_bus.all_properties(names)]
     return parse_show(systemctl("show", f"--property={PROPERTIES}", "--", *names).stdout)
 
 
-def _with_containers(docker: UnitState) -> UnitState:
-    """Return Docker's state with its containers among the dependents: they end when it does."""
-    lasting = (container for container in engine_containers.containers([DOCKER]) if not container.runs_once)
-    units = {container.unit for container in lasting if not container.owner}
-    return replace(docker, dependents=tuple(sorted({*docker.dependents, *units})))
+def _with_hosted(state: UnitState) -> UnitState:
+    """Return a state with the units that it hosts among the dependents: they end when it does."""
+    hosted = hosted_units.ending_with(state.name)
+    return replace(state, dependents=tuple(sorted({*state.dependents, *hosted}))) if hosted else state
 
 
 def server_pid(state: UnitState) -> int:
@@ -174,7 +180,8 @@ def services() -> list[str]:
     done = systemctl("list-units", "--type=service", "--all", "--output=json", "--no-pager")
     units = json.loads(done.stdout or "[]")
     names = [unit["unit"] for unit in units if unit["sub"] in ("running", "failed", "auto-restart")]
-    return list(dict.fromkeys([*names, *(container.unit for container in engine_containers.running())]))
+    hosted = hosted_units.named(hosted_units.names())
+    return list(dict.fromkeys([*names, *(unit for unit, one in hosted.items() if one.pid)]))
 
 
 def stopping() -> bool:
@@ -203,27 +210,25 @@ def start(names: Sequence[str], verb: str = "start") -> None:
 
 def start_command(unit: str) -> list[str]:
     """Return the command that starts a unit."""
-    container = engine_containers.named([unit]).get(unit)
-    return [container.engine, "start", container.id] if container else ["systemctl", "start", unit]
+    hosted = hosted_units.named([unit]).get(unit)
+    return hosted.command("start") if hosted else ["systemctl", "start", unit]
 
 
 def systemctl(*arguments: str) -> subprocess.CompletedProcess[str]:
-    """Run systemctl, or do the same for the containers among the names after `--`.
+    """Run systemctl, or do the same for the hosted units among the names after `--`.
 
     The caller checks the exit status.
     """
     end = arguments.index("--") + 1 if "--" in arguments else len(arguments)
     command = arguments[:end]
-    containers = engine_containers.named(arguments[end:])
-    if not containers:
+    hosted = hosted_units.named(arguments[end:])
+    if not hosted:
         return _run(*arguments)
-    starters = {engine: _starter(engine) for engine in {one.engine for one in containers.values()}}
+    starters = {unit: _starter(unit) for unit in {one.starter for one in hosted.values()}}
     results = []
-    for are_containers, names in groupby(arguments[end:], containers.__contains__):
-        if are_containers:
-            results += [
-                _for_container(command, containers[name], starters[engine_of(name)]) for name in names
-            ]
+    for are_hosted, names in groupby(arguments[end:], hosted.__contains__):
+        if are_hosted:
+            results += [_for_hosted(command, hosted[name], starters[hosted[name].starter]) for name in names]
         else:
             results.append(_run(*command, *names))
     status = next((done.returncode for done in results if done.returncode), 0)
@@ -231,23 +236,27 @@ def systemctl(*arguments: str) -> subprocess.CompletedProcess[str]:
     return subprocess.CompletedProcess(arguments, status, output, "".join(done.stderr for done in results))
 
 
-def _starter(engine: str) -> container_units.Starter:
-    (state,) = _states([STARTERS[engine]])
-    return container_units.Starter(state.up, is_starting=state.job or state.active == "activating")
+def _starter(unit: str) -> Starter:
+    (state,) = _states([unit])
+    starter = Starter(state.up, is_starting=state.job or state.active == "activating")
+    if unit != STARTERS[PODMAN]:
+        return starter
+    commands = _run("show", "--property=ExecStart", "--", unit).stdout
+    return starter._replace(policies=container_units.policies_started_by(commands))
 
 
-def _for_container(
-    command: Sequence[str], container: Container, starter: container_units.Starter
+def _for_hosted(
+    command: Sequence[str], hosted: HostedUnit, starter: Starter
 ) -> subprocess.CompletedProcess[str]:
     verb, *options = command
     # Early in a boot, a job would wait for the engine, and that for the recovery which has asked for the job.
-    has_nothing_to_stop = not (container.pid or starter.is_up or "--no-block" in options)
+    has_nothing_to_stop = not (hosted.pid or starter.is_up or "--no-block" in options)
     if verb in ("start", "restart") or (verb == "stop" and not has_nothing_to_stop):
-        return container_units.run_job(container, verb, waits="--no-block" not in options)
+        return hosted.run_job(verb, waits="--no-block" not in options)
     lines = []
     if verb == "show":
         wanted = options[0].removeprefix("--property=").split(",")
-        for name, text in container_units.properties(container, starter).items():
+        for name, text in hosted.properties(starter).items():
             if name in wanted:
                 lines.append(f"{text}\n" if "--value" in options else f"{name}={text}\n")
     return subprocess.CompletedProcess(command, 0, "".join(lines), "")

@@ -1,11 +1,12 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Make system tools such as `ip` and `nft` available, whatever PATH this process was started with."""
+"""Find and run system tools such as `ip` and `nft`, whatever PATH this process was started with."""
 
 from __future__ import annotations
 
 import os
 import shutil
+import subprocess
 from collections.abc import Mapping
 from pathlib import Path
 
@@ -25,3 +26,15 @@ def missing_packages(tools: Mapping[str, str]) -> list[str]:
     return [
         package for tool, package in tools.items() if not (shutil.which(tool) or Path("/", tool).exists())
     ]
+
+
+def try_tool(*command: str, stdin: str = "") -> subprocess.CompletedProcess[str]:
+    """Run a tool that answers at once, and may fail; raises OSError or TimeoutExpired."""
+    return subprocess.run(command, input=stdin, capture_output=True, text=True, check=False, timeout=20)
+
+
+def run_tool(*command: str, stdin: str = "") -> None:
+    """Do the same for a tool that must succeed; raises RuntimeError with its error."""
+    done = try_tool(*command, stdin=stdin)
+    if done.returncode != 0:
+        raise RuntimeError(f"{command[0]}: {done.stderr.strip()}")

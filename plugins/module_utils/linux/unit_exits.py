@@ -23,6 +23,7 @@ SUCCESS = "7ad2d189f7e94e70a38c781354912448"
 FAILURE = "d9b373ed55a64feb8242e02dbe79a49c"
 ENDS = (SUCCESS, FAILURE)
 STOPPING = "de5b426a63be47a7b6ac3eaac82e2f6f"
+STOPPED = "9d1aaa27d60140bd96365438aad20286"
 FIELDS = "MESSAGE_ID,UNIT,INVOCATION_ID,COMMAND,EXIT_CODE,EXIT_STATUS,UNIT_RESULT,_SOURCE_REALTIME_TIMESTAMP"
 INVOCATIONS = Path("/run/systemd/units")
 
@@ -65,5 +66,5 @@ def exits_in(entries: Iterable[Entry]) -> list[dict[str, Any]]:
             if is_main:
                 one.update(code=entry.get("EXIT_CODE"), status=int(entry.get("EXIT_STATUS", 0)))
             else:
-                one["result"] = entry.get("UNIT_RESULT", "success")
+                one["result"] = entry.get("UNIT_RESULT", one.get("result", "success"))
     return list(exits.values())

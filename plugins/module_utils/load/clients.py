@@ -17,6 +17,7 @@ import inspect
 import math
 import threading
 from collections import deque
+from concurrent.futures import Future
 from pathlib import Path
 from queue import SimpleQueue
 from types import ModuleType
@@ -69,41 +70,23 @@ class ThreadClient:
 
     async def invoke(self, f: str, key: str, value: Any) -> Any:
         """Run one operation in the thread."""
-        loop = asyncio.get_running_loop()
-        future = loop.create_future()
-        self._todo.put((loop, future, (f, key, value)))
-        return await future
+        future: Future[Any] = Future()
+        future.set_running_or_notify_cancel()  # the operation is sent even if its caller gives up
+        self._todo.put((future, (f, key, value)))
+        return await asyncio.wrap_future(future)
 
     async def close(self) -> None:
         """Let the thread close the client and end, when it is free."""
         self._todo.put(None)
 
     def _work(self) -> None:
-        while True:
-            job = self._todo.get()
-            if job is None:
-                break
-            loop, future, arguments = job
-            result, error = self._call(arguments)
-            with contextlib.suppress(RuntimeError):  # the loop has ended
-                loop.call_soon_threadsafe(_settle, future, result, error)
+        for future, arguments in iter(self._todo.get, None):
+            try:
+                future.set_result(self._client.invoke(*arguments))
+            except Exception as error:
+                future.set_exception(error)
         with contextlib.suppress(Exception):
             self._client.close()
-
-    def _call(self, arguments: tuple[str, str, Any]) -> tuple[Any, Optional[Exception]]:
-        try:
-            return self._client.invoke(*arguments), None
-        except Exception as error:
-            return None, error
-
-
-def _settle(future: asyncio.Future[Any], result: Any, error: Optional[Exception]) -> None:
-    if future.done():
-        return
-    if error is not None:
-        future.set_exception(error)
-    else:
-        future.set_result(result)
 
 
 class Slot:

@@ -9,6 +9,7 @@ import time
 
 from ..linux.files import read_json, write_json
 from ..linux.processes import Process, lives
+from ..waiting import wait_until
 from . import commands
 from .installed import FINISHED, HEALTH, PASSED, Spec, main_process
 
@@ -83,7 +84,4 @@ def _watch_process(spec: Spec, process: Process) -> None:
 
 
 def _survives(process: Process, seconds: float) -> bool:
-    deadline = time.monotonic() + seconds
-    while lives(process) and time.monotonic() < deadline:
-        time.sleep(POLL_S)
-    return lives(process)
+    return not wait_until(lambda: not lives(process), seconds, POLL_S)

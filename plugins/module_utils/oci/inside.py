@@ -10,12 +10,12 @@ import errno
 import os
 import re
 import signal
-import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, Callable, Optional, TypeVar
 
 from ..linux import processes
+from ..waiting import wait_until
 from .installed import HOSTS, SPEC, UNIT, main_process
 
 Result = TypeVar("Result")
@@ -69,11 +69,8 @@ def set_read_only(path: str, read_only: bool) -> None:
 
     A container copies the node's mounts when it starts, and crun keeps later changes from it.
     """
-    deadline = time.monotonic() + START_S
-    while not main_process() and processes.of_units([UNIT]):
-        if time.monotonic() > deadline:
-            raise RuntimeError(f"the container has neither started nor ended within {START_S} s")
-        time.sleep(0.02)
+    if not wait_until(lambda: main_process() or not processes.of_units([UNIT]), START_S, 0.02):
+        raise RuntimeError(f"the container has neither started nor ended within {START_S} s")
     _call_inside(lambda: _set_read_only(os.fsencode(path), read_only))
 
 

@@ -7,9 +7,10 @@ from __future__ import annotations
 import contextlib
 import ipaddress
 import json
-import subprocess
 from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
+
+from ..linux.tools import try_tool
 
 
 class Neighbour(NamedTuple):
@@ -25,10 +26,7 @@ def ip(commands: Iterable[str]) -> list[dict[str, Any]]:
     """Run commands of `ip`, and return all entries that they print; one that fails prints none."""
     batch = "".join(f"{command}\n" for command in commands)
     try:
-        done = subprocess.run(
-            ["ip", "-json", "-force", "-batch", "-"],
-            input=batch, capture_output=True, text=True, check=False, timeout=20,
-        )  # fmt: skip
+        done = try_tool("ip", "-json", "-force", "-batch", "-", stdin=batch)
     except FileNotFoundError:
         return []
     entries = []

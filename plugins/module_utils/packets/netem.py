@@ -12,6 +12,7 @@ import zlib
 from collections.abc import Sequence
 from typing import Any, Optional
 
+from ..linux.tools import run_tool, try_tool
 from .impairment import Impairment
 
 # Handles of link faults are 7000: to 7fff:, derived from the name of the fault's table.
@@ -127,9 +128,7 @@ def occupied(device: str) -> Optional[str]:
 def install(device: str, handle: str, program: dict[str, Any]) -> None:
     """Install the tree; if that fails, removes it and raises RuntimeError."""
     root, *rest = commands(device, handle, program)
-    done = _tc(*root)
-    if done.returncode != 0:
-        raise RuntimeError(f"tc: {done.stderr.strip()}")
+    run_tool("tc", *root)
     done = _batch([], rest)
     if done.returncode != 0:
         remove(handle)
@@ -139,14 +138,14 @@ def install(device: str, handle: str, program: dict[str, Any]) -> None:
 def set_delay(device: str, handle: str, asked: Impairment, delay_s: float) -> None:
     """Change the delay of a fault's netem, which keeps its packets; `look` notices if netem is gone."""
     arguments = netem_arguments(dataclasses.replace(asked, delay_s=max(delay_s, 1e-6)))
-    _tc("qdisc", "change", "dev", device, "parent", class_of(handle), "netem", *arguments)
+    try_tool("tc", "qdisc", "change", "dev", device, "parent", class_of(handle), "netem", *arguments)
 
 
 def remove(handle: str) -> None:
     """Remove the tree of a fault, whichever device it is on; the kernel restores its default."""
     for qdisc in _qdiscs():
         if qdisc.get("root") and qdisc["handle"] == handle and qdisc["kind"] == "prio":
-            done = _tc("qdisc", "del", "dev", qdisc["dev"], "root", "handle", handle)
+            done = try_tool("tc", "qdisc", "del", "dev", qdisc["dev"], "root", "handle", handle)
             if done.returncode != 0 and handle in {one["handle"] for one in _qdiscs(qdisc["dev"])}:
                 raise RuntimeError(f"tc: {done.stderr.strip()}")
 
@@ -164,7 +163,7 @@ def look(device: str, handle: str, filters: int) -> dict[str, Any]:
     """Return whether the tree and this number of filters are in place, and what netem has counted."""
     parent = f"{handle}{_NETEM_CLASS}"
     netem = [one for one in _qdiscs(device) if one["kind"] == "netem" and one.get("parent") == parent]
-    listed = _tc("filter", "show", "dev", device, "parent", handle).stdout
+    listed = try_tool("tc", "filter", "show", "dev", device, "parent", handle).stdout
     count = sum(f"flowid {parent}" in line for line in listed.splitlines())
     counted = netem[0] if netem else {}
     return {
@@ -179,17 +178,11 @@ def look(device: str, handle: str, filters: int) -> dict[str, Any]:
 def _qdiscs(device: str = "") -> list[dict[str, Any]]:
     if shutil.which("tc") is None:
         return []
-    done = _tc("-s", "-json", "qdisc", "show", *(["dev", device] if device else []))
+    done = try_tool("tc", "-s", "-json", "qdisc", "show", *(["dev", device] if device else []))
     listed = json.loads(done.stdout or "[]")
     return [{"dev": device, **qdisc} for qdisc in listed if qdisc]
 
 
-def _tc(*arguments: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(["tc", *arguments], capture_output=True, text=True, check=False, timeout=20)
-
-
 def _batch(before: Sequence[str], lines: Sequence[Sequence[str]]) -> subprocess.CompletedProcess[str]:
     text = "".join(" ".join(line) + "\n" for line in lines)
-    return subprocess.run(
-        [*before, "tc", "-batch", "-"], input=text, capture_output=True, text=True, check=False, timeout=20
-    )
+    return try_tool(*before, "tc", "-batch", "-", stdin=text)

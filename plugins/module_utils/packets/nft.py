@@ -10,6 +10,7 @@ import subprocess
 from collections.abc import Sequence
 from typing import Any
 
+from ..linux.tools import run_tool, try_tool
 from . import netlink
 from .table_name import TABLE_PREFIX
 
@@ -24,9 +25,7 @@ _ACCEPTED: set[str] = set()
 
 def nft(*arguments: str, stdin: str = "", within: Sequence[str] = ()) -> subprocess.CompletedProcess[str]:
     """Run nft; `within` is the command that enters another network namespace."""
-    return subprocess.run(
-        [*within, "nft", *arguments], input=stdin, capture_output=True, text=True, check=False, timeout=20
-    )
+    return try_tool(*within, "nft", *arguments, stdin=stdin)
 
 
 def refusals(script: str) -> list[str]:
@@ -41,12 +40,12 @@ def refusals(script: str) -> list[str]:
 
 def load(script: str) -> None:
     """Load a script in one transaction; raises RuntimeError if the kernel rejects it."""
-    _checked("-f", "-", stdin=script)
+    run_tool("nft", "-f", "-", stdin=script)
 
 
 def delete(family: str, table: str) -> None:
     """Remove a table; raises RuntimeError if that fails."""
-    _checked("delete", "table", family, table)
+    run_tool("nft", "delete", "table", family, table)
 
 
 def delete_all(families: Sequence[str], table: str) -> None:
@@ -73,12 +72,6 @@ def tables(family: str) -> list[str]:
     except OSError:  # nft is slower, but tries again
         names = [part["table"]["name"] for part in _parts("list", "tables", family) if "table" in part]
     return [name for name in names if name.startswith(TABLE_PREFIX)]
-
-
-def _checked(*arguments: str, stdin: str = "") -> None:
-    done = nft(*arguments, stdin=stdin)
-    if done.returncode != 0:
-        raise RuntimeError(f"nft: {done.stderr.strip()}")
 
 
 def _parts(*arguments: str) -> list[dict[str, Any]]:

@@ -86,8 +86,7 @@ def ping(address: str, timeout_s: float) -> bool:
 
 async def pings(addresses: list[str], timeout_s: float) -> bool:
     """Whether all peers answer pings."""
-    loop = asyncio.get_running_loop()
-    answers = (loop.run_in_executor(None, ping, address, timeout_s) for address in addresses)
+    answers = (asyncio.to_thread(ping, address, timeout_s) for address in addresses)
     return all(await asyncio.gather(*answers))
 
 

@@ -13,7 +13,8 @@ from typing import Any, Callable, ClassVar, Optional
 
 from ..containers import disk
 from ..containers.disk_limit import DiskLimit
-from ..lab.command import LabError, run, wait_until
+from ..lab.command import LabError, run
+from ..waiting import wait_until
 from .provider_fault import ProviderFault, cut_entries
 from .switch import Record
 from .switch_container import ContainerSwitch
@@ -99,7 +100,7 @@ class DiskFault(ProviderFault[ContainerSwitch]):
         _limit_of(switch)
         before_s = self._fastest_train(switch, iops)
         if before_s > NOT_FELT * waits_s(iops) and slowest(self._others()) is None:
-            self._train_file(switch).unlink(missing_ok=True)
+            _train_file(switch, self.fault).unlink(missing_ok=True)
             rate = round(train_length(iops) / before_s)
             raise LabError(
                 f"iops: given {iops}; allowed: less than a quarter of the {rate} synced writes per second "
@@ -183,7 +184,7 @@ class DiskFault(ProviderFault[ContainerSwitch]):
         for train in self.trains:
             train.join(TRAIN_ENDS_S)
         fast = others is not None or bool(wait_until(self._fast_again(switch, entry["iops"]), TRAIN_ENDS_S))
-        self._train_file(switch).unlink(missing_ok=True)
+        _train_file(switch, self.fault).unlink(missing_ok=True)
         return fast, [] if held == others else [f"the disk is limited to {held} operations per second"]
 
     def _fast_again(self, switch: ContainerSwitch, iops: int) -> Callable[[], bool]:
@@ -216,9 +217,6 @@ class DiskFault(ProviderFault[ContainerSwitch]):
                 switch.cut()  # the disk is mounted again when the node is switched on
         self._switch_on(switch, entry)
 
-    def _train_file(self, switch: ContainerSwitch) -> Path:
-        return _train_file(switch, self.fault)
-
     def _train(self, switch: ContainerSwitch, iops: int) -> float:
         """Write a train of blocks to the disk; returns the seconds it took."""
         return self._writer(switch, iops)()
@@ -231,7 +229,7 @@ class DiskFault(ProviderFault[ContainerSwitch]):
         words = [
             "dd",
             "if=/dev/zero",
-            f"of={self._train_file(switch)}",
+            f"of={_train_file(switch, self.fault)}",
             f"bs={BLOCK}",
             f"count={train_length(iops)}",
         ]

@@ -5,9 +5,8 @@
 from __future__ import annotations
 
 import os
-import subprocess
 
-from ..lab.command import LabError
+from ..lab.command import LabError, attempt
 from ..words import printable
 from .switch import Record
 
@@ -51,19 +50,7 @@ class Ipmi:
 
     def _do(self, verb: str) -> str:
         command = " ".join([*self.command, verb])
-        try:
-            done = subprocess.run(
-                [*self.command, verb],
-                env=self.environment,
-                capture_output=True,
-                text=True,
-                check=False,
-                timeout=ANSWER_S,
-            )
-        except FileNotFoundError:
-            raise LabError("the command 'ipmitool' is not installed on the controller") from None
-        except subprocess.TimeoutExpired:
-            raise LabError(f"{command}: did not finish within {ANSWER_S:g} s") from None
+        done = attempt([*self.command, verb], command, ANSWER_S, env=self.environment)
         if done.returncode != 0:
             reason = " ".join((done.stderr or done.stdout).split())
             hint = self._hint if any(words in reason for words in REFUSED) else ""

@@ -6,8 +6,9 @@ from __future__ import annotations
 
 from ..containers.deployed_disk import DeployedDisk
 from ..containers.deployed_disks import BOOT_S
-from ..lab.command import LabError, wait_until
+from ..lab.command import LabError
 from ..lab.paths import LabPaths
+from ..waiting import wait_until
 from .switch_container import ContainerSwitch
 
 

@@ -30,11 +30,12 @@ from typing import Any, Callable, Optional
 
 from ..agent.unit import NICE
 from ..lab.cgroup import systemd_is_init
-from ..lab.command import LabError, run, wait_until
+from ..lab.command import LabError, run
 from ..lab.lock import locked
 from ..lab.paths import LabPaths
 from ..linux.files import write_json
 from ..record_format import FORMAT, UnknownFormat, require_known_format
+from ..waiting import wait_until
 from .disk_fault import DiskFault
 from .power_fault import PowerFault
 from .provider_fault import (

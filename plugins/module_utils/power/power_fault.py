@@ -10,8 +10,9 @@ import time
 from pathlib import Path
 from typing import Any, Callable, ClassVar, Optional
 
-from ..lab.command import LabError, wait_until
+from ..lab.command import LabError
 from ..linux.files import write_json
+from ..waiting import wait_until
 from .provider_fault import ProviderFault
 from .switch import Record, Switch
 from .witness import Witness

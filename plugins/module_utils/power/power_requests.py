@@ -14,8 +14,10 @@ import time
 from pathlib import Path
 from typing import Any, Callable
 
-from ..lab.command import LabError, wait_until
+from ..agent.ledger import first_entries
+from ..lab.command import LabError
 from ..lab.paths import LabPaths
+from ..waiting import wait_until
 from . import power
 from .provider_fault import active_faults, living_runs, power_dir, works
 from .switch import Record
@@ -70,15 +72,6 @@ def _outcome(lab: LabPaths, question: Record, _archive: Archive) -> Record:
         return entries if refused or {"error", "evidence"} & set(entries) else {}
 
     return {"entries": wait_until(decided, question["timeout_s"], 0.1) or {}}
-
-
-def first_entries(path: Path) -> Record:
-    """Return the first entry of each event in a ledger."""
-    entries: Record = {}
-    for line in path.read_text(encoding="utf-8").splitlines() if path.exists() else []:
-        entry = json.loads(line)
-        entries.setdefault(entry["event"], entry)
-    return entries
 
 
 def _ended(lab: LabPaths, question: Record, _archive: Archive) -> Record:

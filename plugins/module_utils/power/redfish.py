@@ -11,8 +11,9 @@ import json
 import urllib.parse
 from typing import Any, Optional
 
-from ..lab.command import LabError, wait_until
+from ..lab.command import LabError
 from ..values import quoted
+from ..waiting import wait_until
 from ..words import printable
 from .redfish_tls import connect
 from .switch import Record

@@ -6,8 +6,9 @@ from __future__ import annotations
 
 from typing import Any, ClassVar, Optional
 
-from ..lab.command import LabError, wait_until
+from ..lab.command import LabError
 from ..lab.paths import LabPaths
+from ..waiting import wait_until
 from .ipmi import Ipmi
 from .redfish import Redfish
 from .switch import Record

@@ -10,7 +10,7 @@ import subprocess
 from typing import ClassVar, Optional
 
 from ..agent.lock import LOCK
-from ..lab.command import LabError
+from ..lab.command import LabError, attempt
 from ..lab.paths import LabPaths
 from ..lab.ssh_greeting import answers_ssh
 from ..remote_shell import ON_TERMINAL, framed, never_started, unframed
@@ -62,19 +62,7 @@ class HostShell:
         return unframed(done.stdout)
 
     def _run(self, command: list[str], script: str, timeout_s: float) -> subprocess.CompletedProcess[str]:
-        try:
-            return subprocess.run(
-                command,
-                input=framed(script),
-                capture_output=True,
-                errors="replace",
-                check=False,
-                timeout=timeout_s,
-            )
-        except FileNotFoundError:
-            raise LabError("the command 'ssh' is not installed on the controller") from None
-        except subprocess.TimeoutExpired:
-            raise LabError(f"ssh to {self.address}: did not finish within {timeout_s:g} s") from None
+        return attempt(command, f"ssh to {self.address}", timeout_s, input=framed(script))
 
 
 def straight(options: list[str]) -> bool:

@@ -4,9 +4,10 @@
 
 from __future__ import annotations
 
-import os
 from pathlib import Path
 from typing import ClassVar, Optional
+
+from ..linux.files import sync
 
 CONTENT = b"written" * 512
 
@@ -43,15 +44,9 @@ class DiskWitness(Witness):
 
     def prepare(self) -> None:
         """Write the synced file: right before the cut, its sync would delay that and save the node's data."""
-        with self.synced.open("wb") as file:
-            file.write(CONTENT)
-            file.flush()
-            os.fsync(file.fileno())
-        folder = os.open(self.synced.parent, os.O_RDONLY)
-        try:
-            os.fsync(folder)
-        finally:
-            os.close(folder)
+        self.synced.write_bytes(CONTENT)
+        sync(self.synced)
+        sync(self.synced.parent)
 
     def write(self) -> None:
         """Write what is missing of both files right before the cut."""

@@ -5,19 +5,19 @@
 from __future__ import annotations
 
 import json
-import subprocess
 import sys
-import time
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
 from ..linux.files import read_json, write_json
+from ..linux.tools import run_tool, try_tool
 from ..packets import netem as _netem
 from ..packets import netlink as _netlink
 from ..packets import nft as _nft
 from ..packets import queue_rules as _queue_rules
 from ..packets.impairment import LIMIT
+from ..waiting import wait_until
 from . import part as parts
 from . import rules
 from .part import NETEM, NFQUEUE, Part
@@ -29,7 +29,7 @@ _SYSCTL = Path("/proc/sys/net/ipv4/conf")
 
 def device_of(address: str) -> dict[str, Any]:
     """Return the network device with an address, as `{"device", "mac"}`; empty if there is none."""
-    done = _run("ip", "-json", "address", "show")
+    done = try_tool("ip", "-json", "address", "show")
     for link in json.loads(done.stdout or "[]"):
         for one in link.get("addr_info", []):
             if one.get("local") == address:
@@ -39,12 +39,8 @@ def device_of(address: str) -> dict[str, Any]:
 
 def await_device(address: str) -> str:
     """Wait for the device with this node's address and return its name; raises RuntimeError."""
-    deadline = time.monotonic() + _DEVICE_S
-    while time.monotonic() < deadline:
-        device = device_of(address)
-        if device:
-            return str(device["device"])
-        time.sleep(0.1)
+    if device := wait_until(lambda: device_of(address), _DEVICE_S, 0.1):
+        return str(device["device"])
     raise RuntimeError(f"no network device has the address {address}")
 
 
@@ -58,7 +54,7 @@ def choose_backend(device: str) -> str:
 
 def netem_refused() -> str:
     """Return why netem does not work here, or an empty string; tried out in a separate network namespace."""
-    done = _run(
+    done = try_tool(
         "unshare", "--net", "tc", "-batch", "-", stdin=_lines(rules.tree("lo", {"192.0.2.1": 1.0}, 1))
     )
     return done.stderr.strip() if done.returncode != 0 else ""
@@ -108,8 +104,8 @@ def hold(part: Part, device: str) -> None:
     hops = list(held)
     if part.backend == NETEM:
         root, *rest = rules.tree(device, held, LIMIT)
-        _checked("tc", *root)
-        _checked("tc", "-batch", "-", stdin=_lines(rest))
+        run_tool("tc", *root)
+        run_tool("tc", "-batch", "-", stdin=_lines(rest))
         chosen = {hop: f"meta priority set {name}" for hop, name in rules.classes(hops).items()}
         _nft.load(rules.delays(device, hops, chosen))
         return
@@ -133,20 +129,20 @@ def set_ways(part: Part, device: str, ways: dict[str, str], before: dict[str, st
     """Change the routes from `before` to `ways`, and save `ways` for other processes."""
     lines = rules.routes(device, part.own, ways, before)
     if lines:
-        _run("ip", "-force", "-batch", "-", stdin="\n".join(lines) + "\n")
+        try_tool("ip", "-force", "-batch", "-", stdin="\n".join(lines) + "\n")
     write_json(parts.WAYS, ways)
 
 
 def down() -> None:
     """Remove everything that `up` has set up, if there is anything."""
     before = read_json(parts.BEFORE) or {}
-    _run("ip", "route", "flush", "proto", str(rules.PROTOCOL))
+    try_tool("ip", "route", "flush", "proto", str(rules.PROTOCOL))
     for family, table in (("inet", rules.TABLE), ("ip", rules.LATENCY_TABLE)):
         if _nft.listing(family, table):
             _nft.delete(family, table)
     device = str(before.get("device", ""))
     if device and rules.HANDLE in (_netem.occupied(device) or ""):
-        _checked("tc", "qdisc", "del", "dev", device, "root")
+        run_tool("tc", "qdisc", "del", "dev", device, "root")
     for name, value in before.get("sysctls", {}).items():
         if (_SYSCTL / name).exists():
             (_SYSCTL / name).write_text(value, encoding="ascii")
@@ -180,7 +176,7 @@ def missing(part: Part) -> list[str]:
 
 def routes_now() -> dict[str, str]:
     """Return the next hop of each route of the topology, by destination."""
-    done = _run("ip", "-json", "route", "show", "proto", str(rules.PROTOCOL))
+    done = try_tool("ip", "-json", "route", "show", "proto", str(rules.PROTOCOL))
     return {route["dst"]: str(route.get("gateway")) for route in json.loads(done.stdout or "[]")}
 
 
@@ -190,16 +186,6 @@ def _has_rules(family: str, table: str, least: int) -> bool:
 
 def _lines(commands: Sequence[Sequence[str]]) -> str:
     return "".join(" ".join(command) + "\n" for command in commands)
-
-
-def _checked(*command: str, stdin: str = "") -> None:
-    done = _run(*command, stdin=stdin)
-    if done.returncode != 0:
-        raise RuntimeError(f"{command[0]}: {done.stderr.strip()}")
-
-
-def _run(*command: str, stdin: str = "") -> subprocess.CompletedProcess[str]:
-    return subprocess.run(command, input=stdin, capture_output=True, text=True, check=False, timeout=20)
 
 
 def main() -> int:

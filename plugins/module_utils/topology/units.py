@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
 from ..paths import AGENT
 from .part import NFQUEUE, Part
 
@@ -20,17 +18,14 @@ _INSTALL = "\n[Install]\nWantedBy=multi-user.target\n"
 
 def units(part: Part) -> dict[str, str]:
     """Return the text of each unit that a node needs, by name; none for a full mesh without latency."""
-    return dict(_units(part))
-
-
-def _units(part: Part) -> Iterator[tuple[str, str]]:
     if part.complete and not part.held_ms():
-        return
-    yield LAYOUT, _layout()
+        return {}
+    texts = {LAYOUT: _layout()}
     if part.routed:
-        yield ROUTER, _program("router", "Reroute when a link of the topology fails", nice=-10)
+        texts[ROUTER] = _program("router", "Reroute when a link of the topology fails", nice=-10)
     if part.held_ms() and part.backend == NFQUEUE:
-        yield LATENCY, _program("latency", "Delay packets on the links of the topology", nice=-15)
+        texts[LATENCY] = _program("latency", "Delay packets on the links of the topology", nice=-15)
+    return texts
 
 
 def _layout() -> str:

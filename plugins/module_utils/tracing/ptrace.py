@@ -16,7 +16,8 @@ from pathlib import Path
 from typing import Optional
 
 POKEUSER, DETACH, SYSCALL, SEIZE, INTERRUPT, GET_SYSCALL_INFO = 6, 17, 24, 0x4206, 0x4207, 0x420E
-GET_SIGINFO = 0x4202
+CONT, GET_EVENT_MESSAGE, GET_SIGINFO, LISTEN = 7, 0x4201, 0x4202, 0x4208
+EVENTS_OF_BIRTH, EVENT_EXEC, EVENT_EXIT = (1, 2, 3), 4, 6
 # TRACESYSGOOD, TRACEFORK, TRACEVFORK, TRACECLONE and TRACEEXEC. Without EXITKILL, tracees outlive the tracer.
 OPTIONS = 0x1F
 AT_CALL, EVENT_STOP, ALL_THREADS = signal.SIGTRAP | 0x80, 128, 0x40000000
@@ -45,7 +46,7 @@ def obstacle() -> str:
         return f"Linux {kernel.release} is older than 5.3"
     if YAMA.exists() and YAMA.read_text(encoding="ascii").strip() == "3":
         return "kernel.yama.ptrace_scope is 3"
-    if not int(_status_field(os.getpid(), "CapEff"), 16) >> CAP_SYS_PTRACE & 1:
+    if not int(status_field(os.getpid(), "CapEff"), 16) >> CAP_SYS_PTRACE & 1:
         return "the agent lacks CAP_SYS_PTRACE"
     _ptrace(SEIZE, 0, 0, 0)  # there is no process 0
     return "" if ctypes.get_errno() == errno.ESRCH else "a system call filter forbids ptrace"
@@ -53,10 +54,11 @@ def obstacle() -> str:
 
 def tracer_of(thread: int) -> int:
     """Return the process that traces a thread, or 0."""
-    return int(_status_field(thread, "TracerPid"))
+    return int(status_field(thread, "TracerPid"))
 
 
-def _status_field(thread: int, name: str) -> str:
+def status_field(thread: int, name: str) -> str:
+    """Return a field of a thread's status in /proc; "0" if the thread has ended."""
     with contextlib.suppress(OSError):
         status = Path(f"/proc/{thread}/status").read_text(encoding="ascii", errors="replace")
         return status.partition(f"\n{name}:")[2].split()[0]
@@ -73,6 +75,18 @@ def attach(pid: int) -> bool:
                     _ptrace(INTERRUPT, thread, 0, 0)
             tried |= threads
     return any(tracer_of(thread) == os.getpid() for thread in tried)  # the first one may have ended
+
+
+def follow(pid: int) -> bool:
+    """Trace the future children of a process, with their exits; returns whether the kernel agreed."""
+    return bool(_ptrace(SEIZE, pid, 0, OPTIONS | 1 << EVENT_EXIT) == 0)
+
+
+def new_thread(parent: int) -> int:
+    """Return the thread or the process that a thread has just created."""
+    message = ctypes.c_ulong()
+    _ptrace(GET_EVENT_MESSAGE, parent, 0, ctypes.addressof(message))
+    return message.value
 
 
 def wait() -> list[tuple[int, int]]:
@@ -102,6 +116,16 @@ def resume(thread: int, signal_number: int = 0) -> None:
     _ptrace(SYSCALL, thread, 0, signal_number)
 
 
+def resume_until_event(thread: int, signal_number: int = 0) -> None:
+    """Let a thread run until it forks, calls `exec`, exits or gets a signal."""
+    _ptrace(CONT, thread, 0, signal_number)
+
+
+def stay_paused(thread: int) -> None:
+    """Leave a thread that a signal has paused as it is, until another resumes it."""
+    _ptrace(LISTEN, thread, 0, 0)
+
+
 def detach(thread: int) -> None:
     """Stop tracing a thread."""
     _ptrace(DETACH, thread, 0, 0)
@@ -116,7 +140,7 @@ def is_fatal_fault(thread: int, status: int) -> bool:
     _ptrace(GET_SIGINFO, thread, 0, ctypes.addressof(info))
     (code,) = struct.unpack_from("8xi", info)  # positive if the kernel has raised it
     is_fault = code == SI_KERNEL if number == signal.SIGTRAP else code > 0
-    return is_fault and not int(_status_field(thread, "SigCgt"), 16) & 1 << (number - 1)
+    return is_fault and not int(status_field(thread, "SigCgt"), 16) & 1 << (number - 1)
 
 
 def repeat_fault(thread: int, status: int) -> None:

@@ -16,6 +16,7 @@ import os
 import signal
 import threading
 import time
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -39,6 +40,11 @@ DIED = f"the tracer was killed, or got no CPU time for {WATCHDOG_S:g} s"
 
 def start(program: dict[str, Any], report: Path, for_s: float, has_ended: threading.Event) -> int:
     """Fork a tracer, which writes to `report`, and set an event when it has ended; returns its pid."""
+    return fork(lambda: Tracer(program, report, for_s).run(), report, has_ended)
+
+
+def fork(trace: Callable[[], None], report: Path, has_ended: threading.Event) -> int:
+    """Call a function in a new process without the agent's files; an error goes to `report`."""
     if pid := os.fork():
         threading.Thread(target=_reap, args=(pid, has_ended), daemon=True).start()
         return pid
@@ -47,7 +53,7 @@ def start(program: dict[str, Any], report: Path, for_s: float, has_ended: thread
         signal.set_wakeup_fd(-1)
         signal.signal(signal.SIGTERM, signal.SIG_DFL)
         os.closerange(3, 1 + max(int(path.name) for path in Path("/proc/self/fd").iterdir()))
-        Tracer(program, report, for_s).run()
+        trace()
     except Exception as error:
         write_json(report, {"error": str(error)})
     finally:

@@ -12,6 +12,7 @@ from typing import Any, Optional
 
 from ..lab.command import run
 from ..lab.node_spec import NodeSpec, identity_files
+from ..lab.root_files import write_below
 from . import kernel, module_cache
 from .vm_image import DEFAULT_BYTES, VmImages
 
@@ -63,10 +64,7 @@ def _lay_out(top: Path, spec: NodeSpec, authorized_key: str, host_key: Path, hos
     address = f"ADDRESS={spec.address}/{spec.prefix_length}\nGATEWAY={spec.gateway}\n"
     texts["address"] = (address, 0o644)
     for name, (text, mode) in texts.items():
-        path = top / name
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(text, encoding="utf-8")
-        path.chmod(mode)
+        write_below(top, name, text, mode)
     for folder in filter(Path.is_dir, top.rglob("*")):  # the disk's own folders get these modes
         folder.chmod(0o755)
     for private in ("identity/root", "identity/root/.ssh"):

@@ -13,8 +13,9 @@ from pathlib import Path
 from typing import Optional
 
 from ..lab.cgroup import systemd_is_init
-from ..lab.command import LabError, run, wait_until
+from ..lab.command import LabError, run
 from ..linux.processes import read_process
+from ..waiting import wait_until
 
 URI = "qemu:///system"
 RUN_DIR = Path("/run/foundation-testbed-libvirt")

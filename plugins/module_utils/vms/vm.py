@@ -7,25 +7,29 @@ from __future__ import annotations
 import contextlib
 import json
 import shutil
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import asdict, dataclass
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Optional, Protocol
 
 from ..lab import bridge, owner
-from ..lab.command import LabError, wait_until
+from ..lab.command import LabError, on_each
 from ..lab.keeping import Decision, Wanted
-from ..lab.keys import ensure_key, known_hosts_line, write_known_hosts
+from ..lab.keys import ensure_host_keys, ensure_key
 from ..lab.lab_record import LabRecord
 from ..lab.node_spec import NodeSpec
 from ..lab.paths import LabPaths
 from ..lab.site_network import SiteNetwork
 from ..lab.ssh_greeting import answers_ssh
+from ..linux.files import text_of
+from ..waiting import wait_until
 from . import libvirt
 from .boot_kernel import DISK, KernelBoot
 from .domain import Domain, domain_name
 from .guest_speed import measure_start_s
+
+THREADS = 16
 
 
 @dataclass(frozen=True)
@@ -129,10 +133,7 @@ class VmLab:
 
     def known_hosts(self) -> list[str]:
         """Return the machines' known_hosts lines, empty before the machines are created."""
-        try:
-            return (self.paths.ssh / "known_hosts").read_text(encoding="utf-8").splitlines()
-        except OSError:
-            return []
+        return text_of(self.paths.ssh / "known_hosts").splitlines()
 
     def present(self) -> dict[str, Present]:
         """Return the state of all machines, including those that only libvirt knows."""
@@ -169,8 +170,8 @@ class VmLab:
 
     def lay_out(self, change: Change, specs: Sequence[NodeSpec]) -> None:
         """Remove outdated machines, and create the files and keys of new ones; raises LabError."""
-        _at_once(libvirt.cut, map(self.domain_name, change.cut))
-        _at_once(self._remove, change.remove)
+        on_each(libvirt.cut, map(self.domain_name, change.cut), THREADS)
+        on_each(self._remove, change.remove, THREADS)
         owner.write(self.paths, "vm")
         if specs[0].site:
             self.site.ensure(specs[0].site)
@@ -182,14 +183,12 @@ class VmLab:
             self._authorized.write_text("".join(f"{one}\n" for one in self.authorized_keys), encoding="utf-8")
         authorized = "\n".join([key, *self.authorized_keys])
         hosts = {spec.name: spec.address for spec in specs}
-        keys = {spec: ensure_key(self._host_key(spec.name), spec.name) for spec in specs}
-        lines = [known_hosts_line([spec.name, spec.address], line) for spec, line in keys.items()]
-        write_known_hosts(self.paths.ssh / "known_hosts", lines)
+        ensure_host_keys(self.paths, hosts)
         for spec in specs:
             if spec.name in change.create:
                 folder = self.paths.node(spec.name).home
                 folder.mkdir(parents=True, exist_ok=True)
-                self.boot.create(spec, folder, authorized, self._host_key(spec.name), hosts)
+                self.boot.create(spec, folder, authorized, self.paths.host_key(spec.name), hosts)
                 (folder / DISK).chmod(0o600)  # libvirt changes the owner as needed
             if spec.name in change.define:
                 self._record(spec, None)
@@ -197,9 +196,6 @@ class VmLab:
     def _record(self, spec: NodeSpec, size: Optional[dict[str, Any]]) -> None:
         made = {"identity": spec.identity(), "size": size}
         self.paths.node(spec.name).spec.write_text(json.dumps(made, sort_keys=True), encoding="utf-8")
-
-    def _host_key(self, name: str) -> Path:
-        return self.paths.host_key(name)
 
     def await_ready(self, specs: Sequence[NodeSpec], timeout_s: float) -> dict[str, str]:
         """Wait until all machines answer ssh and have finished their first boot; returns what failed.
@@ -221,8 +217,7 @@ class VmLab:
                 waiting[spec.name] = why
 
         def all_ready() -> bool:
-            with ThreadPoolExecutor(max_workers=16) as pool:
-                list(pool.map(look, [spec for spec in specs if spec.name in waiting]))
+            on_each(look, [spec for spec in specs if spec.name in waiting], THREADS)
             return bool(failed) or not waiting
 
         wait_until(all_ready, timeout_s, 0.2)
@@ -272,7 +267,7 @@ class VmLab:
             # keeps power programs from starting faults
             for job in self.paths.home.glob("power/*/job.json"):
                 job.unlink(missing_ok=True)
-        _at_once(self._remove, names or self.present())
+        on_each(self._remove, names or self.present(), THREADS)
         if not names:
             bridge.remove(self.paths.testbed_id)
             self.site.remove()
@@ -283,15 +278,3 @@ class VmLab:
     def _remove(self, name: str) -> None:
         libvirt.remove(self.domain_name(name))
         shutil.rmtree(self.paths.node(name).home, ignore_errors=True)
-
-
-def _at_once(act: Callable[[str], None], names: Iterable[str]) -> None:
-    """Call `act` for all names in parallel; raises the first error once all have finished."""
-    with ThreadPoolExecutor(max_workers=16) as pool:
-        for done in [pool.submit(act, name) for name in names]:
-            done.result()
-
-
-def as_answer(change: Change) -> dict[str, list[str]]:
-    """Return a change as a module's return value."""
-    return asdict(change)

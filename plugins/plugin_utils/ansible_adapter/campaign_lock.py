@@ -9,7 +9,8 @@ import os
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
-from ...module_utils.lab.command import LabError, wait_until
+from ...module_utils.lab.command import LabError
+from ...module_utils.waiting import wait_until
 from ..campaign.turns import try_to_lock
 
 CLEANING_UP_S = 90.0

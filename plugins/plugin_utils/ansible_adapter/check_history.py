@@ -23,6 +23,7 @@ from ..histories.file import History, read_any
 from ..histories.models import given_name
 from ..histories.options import parse_options
 from ..histories.source import histories_in
+from ..inputs.exit_status import STATUS_OF_VERDICT
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
 from ..judge.history import judge_history
@@ -30,7 +31,7 @@ from ..records.anomaly_kinds import counted
 from ..records.history import HistoryError, without_collection
 from ..records.run_folder import free_folder, run_name
 from ..records.run_records import RunRecords
-from .conclude import STATUS_OF_VERDICT, announce
+from .conclude import announce
 
 
 def check_history(
@@ -108,8 +109,7 @@ def _check(
         ) from error
     records = _records(path, read, given)
     notes = [f"{key.lower():<8}{printable(text, 1000)}" for key, text in records.run["history"].items()]
-    status = STATUS_OF_VERDICT[results.verdict]
-    return {"model": read.model, **announce(folder, results, records, status, notes, show)}
+    return {"model": read.model, **announce(folder, results, records, None, notes, show)}
 
 
 def _records(path: Path, history: History, given: Mapping[str, Any]) -> RunRecords:

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.linux.files import write_text
-from ..inputs.exit_status import ExitStatus
+from ..inputs.exit_status import STATUS_OF_VERDICT, ExitStatus
 from ..inputs.printable import printable
 from ..inputs.secrets import withhold_quotes
 from ..judge.verdict import judge
@@ -27,12 +27,6 @@ from ..report.markdown import summary, write_summary
 from ..report.page import write_report
 from ..report.sentence import sentence
 from ..report.summary import missing_metrics, verdict_table
-
-STATUS_OF_VERDICT = {
-    "pass": ExitStatus.PASS,
-    "fail": ExitStatus.VERDICT_FAIL,
-    "unknown": ExitStatus.VERDICT_UNKNOWN,
-}
 
 
 def conclude_run(folder: Path, show: Callable[[str], None] = print) -> dict[str, Any]:
@@ -68,7 +62,6 @@ def conclude(
         results, records = judge(folder, preflight=preflight, writes=False)
         keeps_reports = results.verdict == stored_verdict(folder)
     if keeps_reports:  # they say the same, and quote more
-        status = STATUS_OF_VERDICT[results.verdict] if status is None else status
         return announce(folder, results, records, status, [NOT_QUOTED], show, writes=False)
     results, records = judge(folder, preflight=preflight)
     if RunState.read(folder).wall_s is None:
@@ -79,7 +72,6 @@ def conclude(
             results.overhead_s = round(state.wall_s - records.plan.duration_s, 3)
             results.write(folder)
     records.run = run_folder.read(folder)
-    status = STATUS_OF_VERDICT[results.verdict] if status is None else status
     notes = [*missing_metrics(records.metrics), *earlier_verdicts(folder)]
     return announce(folder, results, records, status, notes, show)
 
@@ -88,12 +80,13 @@ def announce(
     folder: Path,
     results: Results,
     records: RunRecords,
-    status: ExitStatus,
+    status: ExitStatus | None,
     notes: Sequence[str],
     show: Callable[[str], None],
     writes: bool = True,
 ) -> dict[str, Any]:
     """Write all reports, show the table and some notes, and return the task's result."""
+    status = STATUS_OF_VERDICT[results.verdict] if status is None else status
     problems = publish(folder, results, records) if writes else []
     lines = [verdict_table(results, records.plan), "", *notes, *guide_lines(results.verdict)]
     lines += [f"report  {folder / 'report.html'}", *problems]

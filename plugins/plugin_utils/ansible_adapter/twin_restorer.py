@@ -19,6 +19,7 @@ from ..engine.looking import Cartographer
 from ..engine.trying_load import loads_of
 from ..plan.promises import promises_of
 from ..plan.site import peer_groups
+from ..twin.filtered_ports import PortCheck
 from ..twin.restoring import UNFINISHED, Restorer
 from .loaded_cluster import loaded_cluster
 from .provider_faults import lab_of
@@ -48,6 +49,7 @@ def restorer_of(variables: Mapping[str, Any], cluster: ClusterView, hosts: Hosts
             for tests in cluster.own_tests.values()
             for name, reason in tests.accepted_differences.items()
         },
+        port_check=PortCheck(hosts, next(iter(cluster.observers)), cluster.nodes),
     )
 
 

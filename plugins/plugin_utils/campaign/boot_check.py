@@ -9,6 +9,7 @@ from collections.abc import Collection, Sequence
 from ..diagnosis.boots import diagnose_boot, has_failed_to_start, refused_host
 from ..diagnosis.diagnosis import Topic
 from ..diagnosis.down_unit import DownUnit
+from ..diagnosis.firewall import diagnose_firewall
 from ..diagnosis.scene import Scene
 from ..engine.examining import ask_for_boot_facts, ask_for_facts
 from ..engine.hosts import Hosts
@@ -21,7 +22,7 @@ from ..records.results import Results
 from ..records.run_records import RunRecords
 from ..records.site_map import SiteMap
 from ..strategy.boots import MAX_MISSING, Boot, Missing
-from ..twin.unaided_boot import BootLack
+from ..twin.unaided_boot import FIREWALL, BootLack
 
 
 def explain_boot(lacks: Sequence[BootLack], run: Run, hosts: Hosts, origins: Sequence[Origin]) -> Boot:
@@ -49,6 +50,10 @@ def explain_boot(lacks: Sequence[BootLack], run: Run, hosts: Hosts, origins: Seq
 
 def _explain(lack: BootLack, scene: Scene, inside: Collection[str]) -> Missing:
     missing = Missing(part=lack.part, kind=lack.kind, words=printable(scene.shortened(lack.words), 300))
+    if lack.part == FIREWALL and not lack.group:
+        missing.diagnosis = diagnose_firewall(lack.nodes, missing.words, scene.origins)
+        missing.is_certain = True
+        missing.only_lacks_start = True  # the site serves without it, so no reset runs the playbooks
     if not (lack.group and lack.nodes):
         return missing
     down = DownUnit(scene, lack.nodes[0], lack.group.unit)

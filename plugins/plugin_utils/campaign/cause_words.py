@@ -67,7 +67,7 @@ def tell_titles_apart(findings: Sequence[Certificate]) -> None:
 
 
 def safe_remedy(part: Part) -> Remedy | None:
-    """Return the remedy of a finding's part, unless an earlier release has stored one that is unsafe."""
+    """Return the remedy of a finding's part, unless it is unsafe; a stored one may come from a shard."""
     return review_by_name(part.diagnosis).remedy
 
 
@@ -94,9 +94,9 @@ def diagnosis_rows(finding: Certificate, folder: str) -> Iterator[Row]:
         yield from _fix_rows(finding, remedies, folder)
     if finding.diagnosis.topic and not remedies and not any(map(_rules_out_usual_fix, finding.parts)):
         advice = [*usual_fix(finding.diagnosis.topic), *(reasons or ["This was not tried on your site."])]
-        yield from _labelled("fix", advice)
+        yield from labelled("fix", advice)
     else:
-        yield from _labelled("no fix", reasons)
+        yield from labelled("no fix", reasons)
     yield from _accepting_rows(finding)
 
 
@@ -106,10 +106,10 @@ def _rules_out_usual_fix(part: Part) -> bool:
 
 def explaining_rows(diagnosis: Diagnosis) -> Iterator[Row]:
     """Yield why something has failed, and where that is set."""
-    yield from _labelled("why", diagnosis.why)
+    yield from labelled("why", diagnosis.why)
     if diagnosis.log:
         yield "log", diagnosis.log
-    yield from _labelled("where", diagnosis.where)
+    yield from labelled("where", diagnosis.where)
 
 
 def _fix_rows(finding: Certificate, remedies: Sequence[Remedy], folder: str) -> Iterator[Row]:
@@ -125,7 +125,7 @@ def _fix_rows(finding: Certificate, remedies: Sequence[Remedy], folder: str) -> 
     are_all_named = not any(part.fix and part.fix.has_failed for part in finding.parts)
     yield "", f"With them, {result}.{' No other cell was tried with them.' if are_all_named else ''}"
     warnings = (warning for remedy in remedies for warning in warnings_of(remedy))
-    yield from _labelled("warning", list(dict.fromkeys(warnings)))
+    yield from labelled("warning", list(dict.fromkeys(warnings)))
 
 
 def _why_no_fix(part: Part) -> str:
@@ -156,6 +156,7 @@ def _in_each_tier(group: str) -> list[str]:
     return [f"{tier}/{unit}" for tier in tiers.split("+")] if slash else [group]
 
 
-def _labelled(label: str, lines: Sequence[str]) -> Iterator[Row]:
+def labelled(label: str, lines: Sequence[str]) -> Iterator[Row]:
+    """Yield a row for each line; only the first has the label."""
     for place, line in enumerate(lines):
         yield "" if place else label, line

@@ -23,6 +23,7 @@ from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, problems_of
 from ..migrations.findings import migrate_episode_scenario
 from ..records.kind import Kind
+from ..records.plan import Plan
 from ..system.systems import read_system
 from .episode import scenario_text
 from .finding_secrets import with_secret_variables
@@ -37,12 +38,12 @@ class _Scenario(BaseModel):
     conditions: list[dict[str, Any]] = []
 
 
-def read_scenario(records: Path) -> dict[str, Any]:
+def read_scenario(records: Path, plan: Plan | None = None) -> dict[str, Any]:
     """Return the scenario of an episode; raises InputError."""
     data, source = read_source(records / "scenario.yml")
     try:
         _Scenario.model_validate_json(json.dumps(data, default=str, skipkeys=True))
-        return migrate_episode_scenario(data)
+        return migrate_episode_scenario(data, plan)
     except ValidationError as error:
         raise source.refused(problems_of(_Scenario, error)) from None
     except ValueError as error:  # such as a number with thousands of digits
@@ -56,7 +57,7 @@ def write_finding(finding: Certificate, summary: Summary, folder: Path, findings
     cause = f" by {finding.named_cause or hits!r}" if finding.is_further else ""
     mark = f"# {finding.kind!r}{cause}, found by {summary.run!r}\n"
     path = _own_path(findings_dir, f"{summary.scenario}-{finding.name}", mark)
-    scenario = read_scenario(records)
+    scenario = read_scenario(records, _plan(records))
     cleaned = with_secret_variables(scenario, summary.scenario, _declared(scenario["system"]))
     finding.secrets = cleaned.advice
     rate = finding.rate
@@ -76,6 +77,13 @@ def write_finding(finding: Certificate, summary: Summary, folder: Path, findings
     if (records / "report.html").exists() and not cleaned.has_secret:  # the page may repeat it
         shutil.copyfile(records / "report.html", path.with_suffix(".html"))
     finding.file = os.path.relpath(path)
+
+
+def _plan(records: Path) -> Plan | None:
+    """Return the plan of an episode; a shard whose plan is damaged still gives its finding."""
+    with contextlib.suppress(InputError):
+        return Plan.read(records)
+    return None
 
 
 def _own_path(findings_dir: Path, name: str, mark: str) -> Path:

@@ -12,7 +12,7 @@ from ..diagnosis.diagnosis import Diagnosis
 from ..records.judgement import FAILED_AFTER_DEPLOYMENT, OUTAGE, TWO_HOLDERS
 from ..report.words import took
 from ..strategy.findings.statistics import Tally
-from .cause_words import Row, diagnosis_rows, explaining_rows, problem_title, worst_first
+from .cause_words import Row, diagnosis_rows, explaining_rows, labelled, problem_title, worst_first
 from .summary import RECORDS, Certificate, CertifiedFault, Summary
 
 SHOWN_CELLS = 5
@@ -159,8 +159,7 @@ def _timer_rows(finding: Certificate) -> Iterator[Row]:
 def all_rows(finding: Certificate, summary: Summary, folder: str) -> list[Row]:
     """Return the rows of a finding for a terminal, after the table that its query has returned."""
     table = finding.found_rows.lines() if finding.found_rows else []
-    found = [("" if place else "found", line) for place, line in enumerate(table)]
-    return [*found, *rows(finding, summary, folder)]
+    return [*labelled("found", table), *rows(finding, summary, folder)]
 
 
 def finding_text(finding: Certificate, summary: Summary, folder: str) -> str:

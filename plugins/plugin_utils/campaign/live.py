@@ -27,9 +27,7 @@ class Live:
     @property
     def is_due(self) -> bool:
         """Whether it is time to show the state again."""
-        return time.monotonic() - self._shown_s >= (
-            FRAME_EVERY_S if self._user.terminal_size() else LINES_EVERY_S
-        )
+        return time.monotonic() - self._shown_s >= (FRAME_EVERY_S if self.redraws else LINES_EVERY_S)
 
     def show(self, lines: Sequence[str]) -> None:
         """Show the present state, if that is due."""

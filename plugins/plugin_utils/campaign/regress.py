@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import shlex
 import shutil
@@ -39,11 +40,9 @@ MISS = "1%"
 
 def _parse_miss(given: str) -> float:
     """Return the accepted chance of missing a bug; raises InputError."""
-    try:
+    with contextlib.suppress(ValueError):
         if 1e-9 <= (miss := share(given)) <= 0.5:
             return float(miss)
-    except ValueError:
-        pass
     raise InputError(
         Mistake("miss", given=quoted(given), allowed="a chance above 0 and up to 50%, such as 1% or 0.01")
     )
@@ -56,7 +55,8 @@ def choose(
     files = {path.stem: path for path in sorted(folder.glob("*")) if path.suffix in (".yml", ".yaml")}
     for name in (name for name in names if name not in files and not Path(name).is_file()):
         raise InputError(not_among("finding", name, files, advice="or the path of a finding"))
-    every = [_read(files.get(name, Path(name)), _parse_miss(miss)) for name in dict.fromkeys(names or files)]
+    paths = [files.get(name, Path(name)) for name in dict.fromkeys(names or files)]
+    every = [_read(path, cluster, _parse_miss(miss)) for path in paths]
     chosen = [each for each in every if names or each.parsed.system in cluster.workloads]
     if not chosen:
         systems = " or ".join(cluster.workloads)
@@ -84,8 +84,8 @@ def missing_check(kind: Kind, plan: Plan) -> str:
     return ""
 
 
-def _read(path: Path, miss: float) -> Regression:
-    parsed, (data, source) = load_scenario(path), read_scenario_file(path)
+def _read(path: Path, cluster: ClusterView, miss: float) -> Regression:
+    parsed, (data, source) = load_scenario(path, hosts=cluster), read_scenario_file(path, cluster)
     if parsed.finding is None:
         raise source.refused(
             Mistake(

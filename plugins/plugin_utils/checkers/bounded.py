@@ -8,6 +8,7 @@ bounded time. Values that the function yielded before its end still count.
 
 from __future__ import annotations
 
+import contextlib
 import gc
 import io
 import os
@@ -136,15 +137,13 @@ def _end(child: int) -> int:
 def _value(data: bytes, problem: str) -> Any:
     """Return the last value of the stream, which may be truncated; raises BoundsError if there is none."""
     stream, values = io.BytesIO(data), []
-    try:
+    with contextlib.suppress(pickle.UnpicklingError, EOFError, ValueError):
         while True:
             done, value = pickle.load(stream)
             if done:
                 values.append(value)
             else:
                 problem = value
-    except (pickle.UnpicklingError, EOFError, ValueError):
-        pass
     if not values:
         raise BoundsError(problem)
     return values[-1]

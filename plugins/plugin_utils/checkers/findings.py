@@ -118,14 +118,10 @@ def anomaly_of(
     """Return the anomaly of one key; its example is the earliest finding of the gravest kind."""
     ordered = sorted(findings, key=lambda one: (rank(one.kind), sorted(map(ended_ns, one.operations))[::-1]))
     example = ordered[0]
-    proof = sorted(example.operations, key=_invoke_ns)
+    proof = sorted(example.operations, key=lambda one: one.invoke_ns)
     if len(proof) > MOST_OPERATIONS:
         proof = [*proof[: MOST_OPERATIONS - 1], proof[-1]]
     kinds = (one.kind for one in ordered for _ in range(one.count))
     result = anomaly(example.key, example.sentence, proof, value_of, kinds)
     result.difference = example.difference
     return result
-
-
-def _invoke_ns(operation: Operation) -> int:
-    return operation.invoke_ns

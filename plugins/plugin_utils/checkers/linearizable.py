@@ -9,9 +9,11 @@ Keys that remain undecided are `unknown`, never `pass`.
 
 from __future__ import annotations
 
+import contextlib
 import time
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 from ...module_utils.model import Model, ValueModel
@@ -105,7 +107,6 @@ def check_linearizable_bounded(
     operations: Sequence[Operation],
     model: Model,
     *,
-    max_steps: int = MAX_STEPS,
     max_seconds: float = MAX_SECONDS,
     max_memory_bytes: int = 2 << 30,
     clock_error_ns: int = 0,
@@ -117,10 +118,7 @@ def check_linearizable_bounded(
     `unknown` with the reason.
     """
     began = time.monotonic()
-
-    def work() -> Iterator[JudgedCheck]:
-        return _results(operations, model, max_steps, max_seconds, clock_error_ns, name)
-
+    work = partial(_results, operations, model, MAX_STEPS, max_seconds, clock_error_ns, name)
     limit = max_seconds + GRACE_SECONDS
     try:
         return run_bounded(work, max_seconds=limit, max_memory_bytes=max_memory_bytes)
@@ -241,13 +239,11 @@ def _explain_all(failed: list[_Task], initial: Any, deadline: float) -> list[Ano
 def _explain(task: _Task, initial: Any, max_seconds: float) -> Anomaly:
     """Return the anomaly of one key: a pattern that proves it, else the smallest set without an order."""
     kept, smallest = list(task.evidence), False
-    try:
+    with contextlib.suppress(MemoryError):
         for entries in (task.entries, task.contradiction):
             if findings := list(findings_of(task.key, entries, initial)):
                 return anomaly_of(findings)
         kept, smallest = shrink(task.evidence, initial, max_seconds)
-    except MemoryError:
-        pass
     return _anomaly(task.key, kept, general_sentence(kept, smallest))
 
 

@@ -7,13 +7,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Annotated, Any
 
-from pydantic import AfterValidator, Field
+from pydantic import Field
 
 from ...module_utils.fault import fault_class, fault_kinds
 from ...module_utils.fault_variant import REDEPLOYS
 from ...module_utils.mistake import Mistake
 from ...module_utils.values import not_among, quoted
 from ..inputs.arguments import LOGIN_PROMPT_OPTIONS
+from ..inputs.fields import among
 from .baremetal import Address
 from .twin import Repository, argument_problems
 
@@ -28,8 +29,8 @@ PLAYBOOK = "playbook"
 FOR_OWN_NODES = ("ssh", "host_key", "config_overrides")
 
 
-def _fault_name(given: str) -> str:
-    names = [
+def _fault_names() -> list[str]:
+    return [
         *fault_kinds(),
         ONE_PROGRAM,
         PLAYBOOK,
@@ -40,9 +41,6 @@ def _fault_name(given: str) -> str:
             if REDEPLOYS not in cell.part
         ),
     ]
-    if given not in names:
-        raise not_among("", given, names)
-    return given
 
 
 class Attach(Repository):
@@ -52,7 +50,7 @@ class Attach(Repository):
     """The node that sends the load. No fault hits it."""
     floating_addresses: list[Address] = Field(default=[])
     """Addresses that move between hosts."""
-    also_faults: list[Annotated[str, AfterValidator(_fault_name)]] = Field(default=[])
+    also_faults: list[Annotated[str, among(_fault_names)]] = Field(default=[])
     """The faults that you allow besides crashes, stops, pauses and cuts: whole [fault types](faults.md), or
     columns of the grid, such as `restarted`, `rebooted`, `power-cut`, `oom-killed`, `interface-down`,
     `no-memory`, `no-cpu`, `cold-start` and `cut-from-peers`. `one-program` allows faults on single programs

@@ -47,7 +47,7 @@ IsRunHere = Callable[[str, Sequence[str]], bool]
 
 
 def expand(
-    cluster: Cluster, systems: dict[str, System], state_dir: str = STATE_DIR, fixed: Addresses | None = None
+    cluster: Cluster, systems: dict[str, System], fixed: Addresses | None = None
 ) -> list[dict[str, Any]]:
     """Return every host with its groups and variables.
 
@@ -58,12 +58,11 @@ def expand(
     linked = group_names(topology)
     addresses = _addresses(cluster)
     if fixed and cluster.provider != "baremetal":
-        addresses = keep_addresses(addresses, fixed, existing_addresses(cluster, Path(state_dir)))
+        addresses = keep_addresses(addresses, fixed, existing_addresses(cluster, Path(STATE_DIR)))
     load_packages = {name for system in systems.values() for name in system.load_packages}
     hosts = [
         _host(
             cluster,
-            state_dir,
             name,
             addresses[name],
             ["observers"],
@@ -95,7 +94,6 @@ def expand(
         for_load = {name for system in own.values() for name in system.load_packages} - needed
         host = _host(
             cluster,
-            state_dir,
             node.name,
             addresses[node.name],
             ["nodes", *map(short_name, applications)],
@@ -242,12 +240,12 @@ def _addresses(cluster: Cluster) -> dict[str, str]:
     return {**observers, **{name: str(cluster.subnet[first + i]) for i, name in enumerate(names)}}
 
 
-def lab_vars(cluster: Cluster, state_dir: str = STATE_DIR) -> dict[str, Any]:
+def lab_vars(cluster: Cluster) -> dict[str, Any]:
     """Return the variables that all hosts share."""
     return {
         "testbed_id": cluster.testbed_id,
         "testbed_provider": cluster.provider,
-        "testbed_state_dir": state_dir,
+        "testbed_state_dir": STATE_DIR,
         **shared_vars(cluster.laid_out),
         "testbed_partition_tolerance": cluster.tolerated_nodes,
         "testbed_allow_outages": cluster.allow_outages,
@@ -287,11 +285,11 @@ def _subnet_vars(cluster: Cluster) -> dict[str, Any]:
     }
 
 
-def _reached(cluster: Cluster, state_dir: str) -> dict[str, Any]:
+def _reached(cluster: Cluster) -> dict[str, Any]:
     """Return the ssh variables of a node that the provider created, with the lab's own keys."""
     if cluster.provider == "baremetal":
         return {}
-    ssh_dir = Path(state_dir) / "labs" / cluster.testbed_id / "ssh"
+    ssh_dir = Path(STATE_DIR) / "labs" / cluster.testbed_id / "ssh"
     # Without the lab's bridge, a login would take the default route, and could reach another host.
     has_own_bridge = not (cluster.vm and (cluster.vm.bridge or cluster.vm.hypervisor))
     only_by_bridge = f" -o BindAddress={cluster.subnet[1]}" if has_own_bridge else ""
@@ -309,7 +307,6 @@ def _reached(cluster: Cluster, state_dir: str) -> dict[str, Any]:
 
 def _host(
     cluster: Cluster,
-    state_dir: str,
     name: str,
     address: str,
     groups: list[str],
@@ -325,7 +322,7 @@ def _host(
         "groups": [*groups, f"provider_{cluster.provider}"],
         "vars": {
             "ansible_host": address,
-            **_reached(cluster, state_dir),
+            **_reached(cluster),
             "testbed_address": address,
             "testbed_applications": list(applications),
             "testbed_packages": sorted(packages | optional),

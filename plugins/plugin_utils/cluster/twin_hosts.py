@@ -32,6 +32,8 @@ SERVER_PACKAGES = (
     "socat", "sudo", "tzdata", "ucf", "vim-tiny", "wget", "xz-utils",
 )  # fmt: skip
 """What playbooks take for granted: the tools of Debian's standard installation and of its cloud image."""
+FOR_USERS_SERVICES = ("dbus-user-session",)
+"""Only lingering users need it, so a host whose image lacks it is kept."""
 # The user's settings of ssh are made for their site, and may lead to its jump host.
 SSH_ARGUMENTS = "-F /dev/null -o ControlMaster=auto -o ControlPersist=60s"
 
@@ -111,6 +113,9 @@ def add_twin_vars(hosts: list[dict[str, Any]], site: Site) -> None:
         )
         packages = _observer_packages(site) if is_observer else SERVER_PACKAGES
         needed = {*variables["testbed_packages"], *packages} - set(variables["testbed_optional_packages"])
-        optional = {*variables["testbed_optional_packages"], *(ALL_DRIVERS if is_observer else ())}
+        optional = {
+            *variables["testbed_optional_packages"],
+            *(ALL_DRIVERS if is_observer else FOR_USERS_SERVICES),
+        }
         variables["testbed_packages"] = sorted({*needed, *optional, *packages})
         variables["testbed_optional_packages"] = sorted(optional - needed - set(packages))

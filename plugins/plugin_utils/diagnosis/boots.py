@@ -11,9 +11,9 @@ from collections.abc import Collection, Iterable, Iterator
 from . import places
 from .diagnosis import Diagnosis
 from .down_unit import REFUSAL, DownUnit
-from .remedies import container_policy, enabling, packages, run_folder
+from .remedies import container_policy, enabling, packages, run_folder, supervised
 
-BOOT_REMEDIES = (container_policy, enabling, run_folder)
+BOOT_REMEDIES = (supervised, container_policy, enabling, run_folder)
 """A start limit or a restart policy only follows from a start that fails, and lifting it would not help."""
 HAS_FAILED = ": Failed with result "
 _NAME = r"[a-z0-9-]+(?:\.[a-z0-9-]+)*\.[a-z]{2,20}"
@@ -39,7 +39,9 @@ def diagnose_boot(down: DownUnit, words: str) -> Diagnosis:
 
 
 def has_failed_to_start(down: DownUnit) -> bool:
-    """Return whether systemd has seen the unit fail, and not merely be too slow."""
+    """Return whether systemd or supervisor has seen the unit fail, and not merely be too slow."""
+    if down.facts.program:
+        return down.facts.program.state == "FATAL"
     return any(HAS_FAILED in line.text and "timeout" not in line.text for line in down.lines)
 
 

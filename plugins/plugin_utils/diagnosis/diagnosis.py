@@ -18,6 +18,7 @@ from ..records.spelling import FILE_SPELLING
 
 UNIT_NAME = r"[A-Za-z0-9:_.@\\-]{1,255}"
 CONTAINER_NAME = r"[A-Za-z0-9][A-Za-z0-9_.-]{0,200}"
+PATH = r"(/[A-Za-z0-9_.-]{1,100}){1,20}"
 MAX_CONTAINERS = 100
 MAX_LINES = 10
 Lines = Annotated[list[str], Field(max_length=MAX_LINES)]
@@ -40,6 +41,7 @@ class Topic(StrEnum):
     NOT_RESTARTED = "a-service-is-not-restarted"
     NOT_ENABLED = "a-service-does-not-start-at-boot"
     START_LIMIT = "systemd-gives-up"
+    START_RETRIES = "supervisor-gives-up"
     RUN_FOLDER = "a-folder-is-gone-after-a-boot"
     DEPENDENT = "a-dependent-stays-down"
     JOB_OR_TASK = "a-job-or-a-task-breaks-a-service"
@@ -61,8 +63,23 @@ class Definition(BaseModel):
     """Whether a task calls `docker run` or `podman run` for it."""
 
 
+class ProgramChange(BaseModel):
+    """A `setting` for a program under supervisor, which goes into a further `file`, or a `folder` for it."""
+
+    section: Annotated[str, Field(pattern=f"^(fcgi-)?program:{CONTAINER_NAME}$")]
+    group: Annotated[str, Field(pattern=f"^{CONTAINER_NAME}$")]
+    client: Annotated[str, Field(pattern=f"^({PATH}/)?supervisorctl$")]
+    main_file: Annotated[str, Field(pattern=f"^{PATH}$")]
+    file: Annotated[str, Field(pattern=rf"^({PATH}/zz-{CONTAINER_NAME})?$")] = ""
+    setting: Annotated[
+        str, Field(pattern=r"^(autostart=true|autorestart=true|startretries=[0-9]{1,4})?$")
+    ] = ""
+    folder: Annotated[str, Field(pattern=r"^(/run/[A-Za-z0-9_][A-Za-z0-9_.-]{0,99})?$")] = ""
+    user: Annotated[str, Field(pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,99}$")] = "root"
+
+
 class Remedy(BaseModel):
-    """A change to one `unit` on some `hosts`: a restart policy, a drop-in, or else enabling the unit."""
+    """A change to one `unit` on some `hosts`: to a container or a program, a drop-in, or else enabling it."""
 
     name: Annotated[str, Field(pattern=r"^[a-z][a-z0-9-]{0,60}$")]
     unit: Annotated[str, Field(pattern=f"^{UNIT_NAME}$")]
@@ -73,6 +90,7 @@ class Remedy(BaseModel):
     """The settings of the unit's package that the drop-in replaces."""
     definitions: Annotated[list[Definition], Field(max_length=MAX_CONTAINERS)] = []
     """The containers that get the restart policy `always`."""
+    program: ProgramChange | None = None
 
     @model_validator(mode="after")
     def _has_policy_only_for_a_container(self) -> Remedy:

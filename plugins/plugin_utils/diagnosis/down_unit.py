@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils.agent.ledger import LEFT_DOWN
+from ...module_utils.linux.hosted_units import is_hosted
 from ...module_utils.oci.installed import UNIT as CONTAINER_UNIT
 from ..records.exits import Exit
 from ..records.host_facts import UnitFacts
@@ -90,6 +91,11 @@ class DownUnit:
         return self.scene.first_error([(self.node, self.unit)], from_s, self.until_s)
 
     @property
+    def last_words(self) -> str:
+        """The last line that the unit has logged up to then."""
+        return "".join(self.scene.quote(self.node, self.unit, one.at_s, one.text) for one in self.lines[-1:])
+
+    @property
     def as_unrestarted(self) -> Unrestarted:
         """The unit as one of those that have no restart policy."""
         group = self.scene.group(self.node, self.unit)
@@ -102,12 +108,12 @@ class DownUnit:
     ) -> Remedy | None:
         """Return a remedy for all hosts that have this unit, which changes it or another `unit`.
 
-        There is none for a container, or for a unit that a cluster manager owns.
+        There is none for a hosted unit, such as a container, or for a unit that a cluster manager owns.
         """
         unit = unit or self.facts.real_name
         group = self.scene.group(self.node, self.unit)
-        is_container = unit == CONTAINER_UNIT or (self.facts.container and unit == self.facts.real_name)
-        is_left_alone = is_container or unit in self.scene.plan.site.managed_on(self.node)
+        is_system_unit = unit != CONTAINER_UNIT and not is_hosted(unit)
+        is_left_alone = not is_system_unit or unit in self.scene.plan.site.managed_on(self.node)
         if group is None or is_left_alone or not re.fullmatch(UNIT_NAME, unit):
             return None
         return Remedy(

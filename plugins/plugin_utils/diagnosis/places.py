@@ -15,7 +15,13 @@ from .scene import Scene
 MAX_PLACES = 3
 NO_SETTINGS = (".pem", ".crt", ".key", ".html", ".http", ".htpasswd")
 """The endings of certificates, keys and pages, which lie among a unit's settings."""
-VERB_WORDS = {"defined": "defined the container", "ran": "ran the container", "composed": "ran Compose in"}
+VERB_WORDS = {
+    "ordered": "called a client of ACME for",
+    "filtered": "changed the firewall with",
+    "defined": "defined the container",
+    "ran": "ran the container",
+    "composed": "ran Compose in",
+}
 
 
 def of_settings(scene: Scene, node: str, unit: str) -> list[str]:
@@ -77,6 +83,8 @@ def of_configuration(scene: Scene, node: str, unit: str) -> list[str]:
     """Return the tasks that wrote files in /etc under a unit's name, or else those of its settings."""
     if scene.unit_facts(node, unit).container:
         return of_start(scene, node, unit)
+    if scene.unit_facts(node, unit).program:
+        return of_settings(scene, node, unit)
     units = scene.plan.logs.units_on(node)
     own = [one for one in _on(scene, node, "wrote") if _configures(one, unit)]
     own = [one for one in own if not any(_is_rather_of(other, one, unit) for other in units)]

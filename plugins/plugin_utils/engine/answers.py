@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ...module_utils.jobs.job import JobState
 from ..inputs.printable import printable
 
 Answer = dict[str, Any]
@@ -20,17 +21,19 @@ RETURNED = {
     "vacant": ("taken",),
     "reset": ("wrote",),
     "sync_if_stopped": ("synced",),
-    "survey": ("units", "real_names", "disabled_names", "ports", "addresses"),
+    "survey": ("units", "real_names", "disabled_names", "rootless_users", "ports", "addresses"),
     "wake_units": (),
     "describe": ("units", "run_folders", "mentions", "hooks", "start_lines"),
     "after_boot": ("journals", "names"),
     "start_site": ("waiting", "unhealthy", "ports", "port_range", "addresses"),
     "try_load": ("error",),
     "look": (
-        "seconds", "requests", "addresses", "running", "abandoned", "listeners", "dialed", "accepted",
-        "received", "sent", "forwarded", "local_calls", "announced", "port_range",
+        "seconds", "requests", "addresses", "running", "abandoned", "listeners", "dialed",
+        "accepted", "received", "sent", "forwarded", "local_calls", "announced", "port_range",
     ),
     "probe_ports": ("probes",),
+    "open_ports": ("are_open",),
+    "redirected_ports": ("redirects",),
     "store_accounts": ("accounts", "queue_types"),
     "survey_store": ("login", "servers"),
     "start_relay": ("error",),
@@ -39,9 +42,12 @@ RETURNED = {
     "served_names": ("names",),
     "list_jobs": ("jobs",),
     "start_job": ("handle",),
-    "job_state": ("has_ended", "status", "output", "obstacle", "blocker", "mistake"),
+    "job_state": JobState._fields,
     "stop_job": (),
     "restart_unit": (),
+    "job_gap": ("gap_s",),
+    "find_loops": ("loops",),
+    "end_sleeps": ("goes_on",),
     "find_certificates": ("found", "is_complete"),
     "replace_certificates": ("paths",),
     "served_certificates": ("served",),

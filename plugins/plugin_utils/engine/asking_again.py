@@ -40,11 +40,11 @@ def ask_again(run: Run, hosts: Hosts, user: User, reason: str) -> str:
 
     def mark(is_start: bool) -> str:
         if hypervisor:
-            hypervisor.record(_now_s(run), **{ASKED_AGAIN: True})
+            hypervisor.record(round(run.now_s(), 3), **{ASKED_AGAIN: True})
         question = {"run": run.name, "is_start": is_start}
         return _first_problem(hosts.each(lambda _run, host: host.ask("mark_second_wait", question), run))
 
-    again = AskedAgain(at_s=_now_s(run), reason=reason)
+    again = AskedAgain(at_s=round(run.now_s(), 3), reason=reason)
     if problem := mark(is_start=True) or _first_problem(hosts.each(_wait, run)):
         return problem
     await_steady_state(run, hosts, user)
@@ -75,10 +75,6 @@ def _wait(run: Run, host: Host) -> Answer:
 def _has_run_last_command(run: Run) -> bool:
     has_last = having(run.state.test_commands, templates.EVENTUALLY, templates.FINALLY)
     return bool(has_last) and ASKED in Lines(run.folder / CHECKS).records()
-
-
-def _now_s(run: Run) -> float:
-    return round(time.time() - run.start_wall_ns / 1e9, 3)
 
 
 def _first_problem(answers: Mapping[str, Answer]) -> str:

@@ -138,10 +138,7 @@ def close_checks(run: Run, hosts: Hosts, user: User) -> None:
     if not (plan.has_checks or plan.checks.verify.paths):
         return
     wait_s = min(plan.recovery_wait_s, LONGEST_WAIT_S)
-    if (
-        run.state.test_commands
-        and time.time() > run.start_wall_ns / 1e9 + plan.duration_s + templates.LONGEST_S
-    ):
+    if run.state.test_commands and run.now_s() > plan.duration_s + templates.LONGEST_S:
         asking.note(plan.load[0].host, name=ENDS, rule=ALWAYS, result=UNABLE, output="one had to be stopped")
         return
     has_recovered = await_health(run, hosts, user, wait_s)
@@ -257,7 +254,7 @@ class _Asking:
 
     def note(self, node: str, /, **sighting: object) -> None:
         """Record a sighting; raises ValidationError."""
-        t_s = round(time.time() - self._run.start_wall_ns / 1e9, 3) if self._phase == AFTER else 0.0
+        t_s = round(self._run.now_s(), 3) if self._phase == AFTER else 0.0
         seen = Seen.model_validate({**sighting, "node": node, "phase": self._phase, "t_s": t_s})
         is_named = any(
             (each.name, each.rule) == (seen.name, seen.rule) for each in self._run.plan.checks.named

@@ -45,7 +45,7 @@ def await_steady_state(run: Run, hosts: Hosts, user: User) -> None:
 def judge_steady_state(run: Run, answers: Mapping[str, Answer], user: User) -> bool:
     """Record whether the steady state is back; returns whether to read it again."""
     plan = run.plan
-    after_s = time.time() - run.start_wall_ns / 1e9 - plan.duration_s
+    after_s = run.now_s() - plan.duration_s
     after = steady_state.judged(plan.steady_state, plan.served_by, answers)
     if user.interrupted():
         after = [steady_state.not_awaited(entry) for entry in after]

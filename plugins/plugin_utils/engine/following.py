@@ -79,7 +79,7 @@ def _follow(run: Run, host: Host, names: Sequence[str], provider: Provider, user
     while True:
         plan = run.plan  # the load may have got an earlier end
         watch.plan = plan
-        now_s, began_s = time.time() - run.start_wall_ns / 1e9, time.monotonic()
+        now_s, began_s = run.now_s(), time.monotonic()
         if cpu and 0 <= now_s <= plan.duration_s:
             cpu.record(now_s)
         answer = host.ask_in_turn("progress", {"run": run.name}, LOOK_S)  # the run needs no connection

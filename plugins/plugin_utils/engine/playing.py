@@ -10,7 +10,6 @@ import resource
 import threading
 from collections import deque
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
 
 from ..inputs.environment import playbook_variables
 from ..inputs.exit_status import ExitStatus
@@ -22,6 +21,7 @@ from ..records.playbook_runs import PlaybookRun, RunTask
 from ..records.run_records import write_json
 from ..records.run_state import Refused
 from ..users_ansible.outcome import Playbook, PlaybookOutcome, PlaybookRunner
+from .beside import beside
 from .hosts import Hosts, Rehearsing
 from .run import Run
 from .shortening import end_load
@@ -57,13 +57,8 @@ def playing(run: Run, hosts: Hosts, user: User) -> Iterator[None]:
         yield
         return
     player = _Player(run, hosts, hosts.playbooks, user)
-    with ThreadPoolExecutor(1) as thread:
-        played = thread.submit(player.play_all)
-        try:
-            yield
-        finally:
-            player.is_over.set()
-    played.result()
+    with beside(player.play_all, is_wanted=True):
+        yield
     if stood_in := hosts.stood_in():  # these playbooks may have added to the list
         with run.editing() as state:
             state.stood_in = [entry.model_dump() for entry in stood_in]
@@ -87,10 +82,11 @@ class _Player:
         self._user = user
         self._records: dict[str, PlaybookRun] = {}
         self._parent = os.getppid()
-        self.is_over = threading.Event()
+        self._is_over = threading.Event()
         self.failed_output: list[str] = []
 
-    def play_all(self) -> None:
+    def play_all(self, is_over: threading.Event) -> None:
+        self._is_over = is_over
         run = self._run
         tail_s = run.plan.duration_s - max(fault.end_s for fault in run.plan.faults)
         has_failed = False
@@ -98,7 +94,7 @@ class _Player:
             if has_failed:
                 self._record_end(fault, run.now_s())
                 continue
-            if self.is_over.wait(max(fault.start_s - run.now_s(), 0.0)) or self._user.interrupted():
+            if self._is_over.wait(max(fault.start_s - run.now_s(), 0.0)) or self._user.interrupted():
                 return
             if fault.playbook:
                 limit_s = fault.end_s - run.now_s()
@@ -112,7 +108,7 @@ class _Player:
             end_load(run, self._hosts, self._user, end_s, self._is_stopped)
 
     def _must_stop(self) -> bool:
-        return self.is_over.is_set() or self._user.interrupted()
+        return self._is_over.is_set() or self._user.interrupted()
 
     def _must_kill(self) -> bool:
         """Return whether a playbook must end. If the command is killed, Ansible's worker lives on."""

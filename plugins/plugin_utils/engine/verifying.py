@@ -65,7 +65,7 @@ def _attempt_until(
     cpu_before = machine_cpu()
     spent_s = 0.0
     while not user.interrupted():
-        t_s = round(time.time() - run.start_wall_ns / 1e9, 3) if phase == "after" else 0.0
+        t_s = round(run.now_s(), 3) if phase == "after" else 0.0
         outputs = {path: deque[str](maxlen=MAX_SHOWN_LINES) for path in verify.paths}
         suites = [
             verifier.run(run.plan, path, user.interrupted, lines.append) for path, lines in outputs.items()

@@ -20,6 +20,13 @@ class ExitStatus(IntEnum):
     CLUSTER_NOT_HEALTHY = 13
 
 
+STATUS_OF_VERDICT = {
+    "pass": ExitStatus.PASS,
+    "fail": ExitStatus.VERDICT_FAIL,
+    "unknown": ExitStatus.VERDICT_UNKNOWN,
+}
+
+
 def failed_task(reason: object, status: ExitStatus) -> dict[str, Any]:
     """Return the result of a failed task, which gives its playbook this exit status."""
     return {"failed": True, "msg": str(reason), "testbed_exit": int(status)}

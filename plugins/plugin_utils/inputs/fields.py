@@ -4,9 +4,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import math
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Annotated, Any
 
 from pydantic import (
@@ -23,7 +24,7 @@ from pydantic import (
 from ...module_utils.mistake import Mistake
 from ...module_utils.quantities import NUMBER_PATTERN, PERCENT_PATTERN, as_number, percent
 from ...module_utils.values import (
-    not_among,
+    choice,
     parse_duration,
     parse_fault_duration,
     parse_instant,
@@ -50,11 +51,9 @@ def share(value: Any) -> Any:
 def figure(value: Any) -> Any:
     """Return a finite number or None; raises ValueError for anything else."""
     value = as_number(value)
-    try:
+    with contextlib.suppress(OverflowError):
         if value is None or (isinstance(value, (int, float)) and _finite(value)):
             return value
-    except OverflowError:
-        pass
     raise Mistake(given=quoted(value), allowed="a number")
 
 
@@ -66,11 +65,9 @@ def scalar(value: Any) -> Any:
     """Return a string, finite number or boolean unchanged; raises ValueError for anything else."""
     if isinstance(value, (str, bool)):
         return value
-    try:
+    with contextlib.suppress(ValueError):
         if value is not None:
             return figure(value)
-    except ValueError:
-        pass
     raise Mistake(given=quoted(value), allowed="a string, a number, true or false")
 
 
@@ -125,14 +122,13 @@ def short_name(system: str) -> str:
     return system.rpartition(".")[2]
 
 
-def _workload(name: str) -> str:
-    if name not in all_workloads():
-        raise not_among("", name, all_workloads())
-    return name
+def among(names: Callable[[], Collection[str]]) -> AfterValidator:
+    """Return a validator that allows some names, which are looked up only when it is used."""
+    return AfterValidator(lambda given: choice(*names())(given))
 
 
 WorkloadName = Annotated[
-    str, AfterValidator(_workload), WithJsonSchema({"title": "name", "enum": sorted(all_workloads())})
+    str, among(all_workloads), WithJsonSchema({"title": "name", "enum": sorted(all_workloads())})
 ]
 
 

@@ -12,7 +12,7 @@ from typing import Any, TypeVar
 from pydantic import BaseModel, ValidationError
 
 from ...module_utils.logins_in_text import without_passwords
-from ...module_utils.mistake import Mistake, mistakes_in
+from ...module_utils.mistake import Mistake, Mistakes, mistakes_in
 from ...module_utils.values import not_among, quoted, unknown_key
 
 Model = TypeVar("Model", bound=BaseModel)
@@ -82,6 +82,14 @@ def parse_model(model: type[Model], data: object, source: str | Source, context:
         return model.model_validate(dict(data), context=context)
     except ValidationError as error:
         raise where.refused(problems_of(model, error)) from error
+
+
+def parse_part(model: type[Model], data: object) -> Model:
+    """Validate a value for which a validator has chosen the model; raises Mistakes."""
+    try:
+        return model.model_validate(data)
+    except ValidationError as error:
+        raise Mistakes(problems_of(model, error)) from None
 
 
 def problems_of(model: type[BaseModel], error: ValidationError) -> list[Mistake]:

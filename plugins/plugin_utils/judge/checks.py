@@ -65,7 +65,8 @@ def run_checks(
         try:
             own = checkers_of(promised(name, system, plan)) if checkers is None else checkers[name]
         except LookupError:
-            checks.append(_no_check(name, f"There is no checker for workload {name!r} of {system}."))
+            reason = f"There is no checker for workload {name!r} of {system}."
+            checks.append(JudgedCheck(name=name, verdict="unknown", reason=reason))
             continue
         for checker in own.values():
             check = _check(name, plan, records, checker)
@@ -82,8 +83,8 @@ def _check(workload: str, plan: Plan, records: RunRecords, checker: Checker, **o
         check = checker(operations, clock_error_ns, bool(gaps), **options)
     except Exception as error:
         # A crashed checker decides nothing, but the rest of the run can still be judged.
-        what = f"{type(error).__name__}: {error}"
-        return _no_check(workload, f"The checker of workload {workload!r} crashed: {what}.")
+        reason = f"The checker of workload {workload!r} crashed: {type(error).__name__}: {error}."
+        return JudgedCheck(name=workload, verdict="unknown", reason=reason)
     # Without the options: until a stale element comes back, the start of a history shows it as lost.
     explain(check, checker, operations, clock_error_ns, bool(gaps))
     if gaps and check.verdict == "pass":
@@ -141,7 +142,3 @@ def summary_of_kind(judgement: Judgement, kind: str) -> str:
 def as_sentence(text: str) -> str:
     """Return a clause as a sentence."""
     return f"{text[:1].upper()}{text[1:]}".rstrip(".") + "."
-
-
-def _no_check(workload: str, reason: str) -> JudgedCheck:
-    return JudgedCheck(name=workload, verdict="unknown", reason=reason)

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
+from itertools import takewhile
 
 from ..records.ledger_entry import number
 from ..records.plan_faults import PlannedFault
@@ -58,6 +59,21 @@ def _of_fault(fault: JudgedFault, planned: PlannedFault, evidence: RunEvidence) 
         return Period(from_s, math.inf)
     own = (entry for entry in evidence.records.ledger if entry.get("fault") == fault.id)
     recovered_s = max([to_s, *(number(entry.get("t_s"), to_s) for entry in own)])
+    recovered_s = max(
+        [recovered_s, *(_down_until_s(node, recovered_s, evidence) for node in planned.targets)]
+    )
     # A later outage must not count: it may come from the very exit that is to be judged.
     outages = (outage for outage in evidence.outages.found if outage.from_s <= recovered_s + CALM_S)
     return Period(from_s, max([recovered_s, *(outage.to_s for outage in outages)]))
+
+
+def _down_until_s(node: str, from_s: float, evidence: RunEvidence) -> float:
+    """Return until when a node that is unhealthy at some time stays so, by its samples.
+
+    A fault on one unit may take others down, as one on Docker does, and these may return long after it.
+    """
+    own = (sample for sample in evidence.records.samples if sample.get("node") == node)
+    samples = sorted((number(sample.get("t_s"), 0.0), bool(sample.get("healthy"))) for sample in own)
+    last_before_s = max((at_s for at_s, _is_healthy in samples if at_s <= from_s), default=from_s)
+    since = (sample for sample in samples if sample[0] >= last_before_s)
+    return max((at_s for at_s, _is_healthy in takewhile(lambda sample: not sample[1], since)), default=from_s)

@@ -6,13 +6,12 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import Any
 
 import numpy as np
 
 from ..records.columns import OUTCOMES, Columns, Floats, quantile_ms
 from ..records.history import Operation
-from ..records.ledger_entry import number
+from ..records.ledger_entry import Entry, number
 from ..records.plan import Plan
 from ..records.plan_load import PlannedLoad
 from ..records.results import Latency, LoadResults, OperationResults
@@ -25,8 +24,6 @@ LATENESS_P99_MS, LATENESS_SHARE = 250.0, 0.1
 For operation timeouts above 2.5 s, the limit is this share of the timeout."""
 SPARE_USERS = 2
 """The users that keep a rate, as a multiple of the requests in one timeout; requests come in bursts."""
-
-Entry = Mapping[str, Any]
 
 
 def load_results(plan: Plan, records: RunRecords, columns: Columns) -> LoadResults:

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import Any
 
+from ..records.ledger_entry import Entry
 from ..records.plan import Plan
 from ..records.results import JudgedFault
 
@@ -16,7 +16,6 @@ ABSENT_S = 5
 BOOT_S = 15.0
 """Seconds after a planned power cut for which a node's series may still be missing."""
 
-Entry = Mapping[str, Any]
 Windows = Mapping[str, Sequence[tuple[float, float]]]
 """The periods in which each node was switched off by the plan."""
 

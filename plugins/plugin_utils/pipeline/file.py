@@ -75,27 +75,22 @@ class Stage(Strict):
     parallel: Annotated[
         bool, Field(description="Whether it runs at the same time as the parallel stages next to it.")
     ] = False
-    contexts: Annotated[list[Context], Field(min_length=1, description="Where the stage runs.")] = Field(
-        default=list(CONTEXTS)
+    contexts: list[Context] = Field(default=list(CONTEXTS), min_length=1, description="Where the stage runs.")
+    required: Required = Field(
+        default=list(CONTEXTS),
+        description="Whether a failure stops the pipeline; or the contexts where it does.",
     )
-    required: Annotated[
-        Required, Field(description="Whether a failure stops the pipeline; or the contexts where it does.")
-    ] = Field(default=list(CONTEXTS))
     cluster: Annotated[
         Text | None,
         Field(description="Folder of the inventory from which the stage creates its own cluster."),
     ] = None
-    contracts: Annotated[list[Text], Field(description="Contracts to check, or `all`.")] = Field(default=[])
-    scenarios: Annotated[list[Text], Field(description="Scenarios to run, or `all`.")] = Field(default=[])
-    regress: Annotated[list[Text], Field(description="Findings to run again, or `all`.")] = Field(default=[])
-    searches: Annotated[list[StageSearch], Field(description="Searches for failures.")] = Field(default=[])
-    tests: Annotated[list[Text], Field(description="Files or folders for pytest.")] = Field(default=[])
-    commands: Annotated[list[Command], Field(description="Other commands, without a shell.")] = Field(
-        default=[]
-    )
-    variables: Annotated[dict[str, Scalar], Field(description="Variables for all of its playbooks.")] = Field(
-        default={}
-    )
+    contracts: list[Text] = Field(default=[], description="Contracts to check, or `all`.")
+    scenarios: list[Text] = Field(default=[], description="Scenarios to run, or `all`.")
+    regress: list[Text] = Field(default=[], description="Findings to run again, or `all`.")
+    searches: list[StageSearch] = Field(default=[], description="Searches for failures.")
+    tests: list[Text] = Field(default=[], description="Files or folders for pytest.")
+    commands: list[Command] = Field(default=[], description="Other commands, without a shell.")
+    variables: dict[str, Scalar] = Field(default={}, description="Variables for all of its playbooks.")
 
     @property
     def slug(self) -> str:

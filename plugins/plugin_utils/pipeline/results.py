@@ -14,9 +14,9 @@ from pydantic import BaseModel
 from ...module_utils.record_format import FORMAT, UnknownFormat, require_known_format
 from ...module_utils.words import duration, listed
 from ..inputs.validation import InputError
+from ..records.judgement import gravest
 from ..records.results import JudgedCriterion, Verdict
 from ..records.run_records import write_json
-from ..suites.outcome import VERDICTS
 from .job import Job
 
 NAME = "pipeline.json"
@@ -110,8 +110,11 @@ def judged(stage: StageResult, ended: Ended, problem: str = "") -> StageResult:
     reasons += [
         f"{step.name}: {step.reason}" for step in stage.steps if step.verdict != "pass" and step.reason
     ]
-    verdicts = [*(step.verdict for step in stage.steps), "unknown" if ended or problem else "pass"]
-    outcome = "timeout" if ended == "timeout" else min(verdicts, key=list(VERDICTS).index)
+    verdicts: list[Verdict] = [
+        *(step.verdict for step in stage.steps),
+        "unknown" if ended or problem else "pass",
+    ]
+    outcome = "timeout" if ended == "timeout" else gravest(verdicts)
     return stage.model_copy(update={"outcome": outcome, "reason": " ".join(filter(None, reasons))})
 
 

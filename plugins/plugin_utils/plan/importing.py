@@ -71,7 +71,7 @@ def compiled(path: Path, cluster: ClusterView, how: Importing) -> Compiled:
         return _of_playbook(path, named, how)
     data, source = read_source(path, path.name)
     if not is_experiment(data):
-        return _compiled(path, load_scenario(path, how.overrides), cluster)
+        return _compiled(path, load_scenario(path, how.overrides, cluster), cluster)
     return _imported(path, data, source, cluster, how)
 
 

@@ -12,7 +12,7 @@ from typing import Any
 from pydantic import BaseModel
 
 from ...module_utils.agent.comeback import LONGEST_WAIT_S
-from ...module_utils.linux.engine_containers import engine_of
+from ...module_utils.linux.hosted_units import is_hosted
 from ...module_utils.load.recovery import overtime_s
 from ...module_utils.oci.installed import UNIT as CONTAINER_UNIT
 from ..records.plan import Plan
@@ -39,7 +39,7 @@ def program_of(plan: Plan, host: str, run: str, start_wall_ns: int | None, syste
             if part.host == host
         ],
     }
-    if containers := list(filter(engine_of, plan.logs.units_on(host) if host in plan.logs.nodes else ())):
+    if containers := list(filter(is_hosted, plan.logs.units_on(host) if host in plan.logs.nodes else ())):
         program["containers"] = containers
     if CONTAINER_UNIT in plan.restarts.get(host, ()):
         program["restarts_by_itself"] = True

@@ -24,7 +24,7 @@ from ...module_utils.load.main import run_load
 from ...module_utils.mistake import Mistake
 from ...module_utils.words import listed
 from ...module_utils.workload import Workload, workload_class
-from ..inputs.exit_status import ExitStatus
+from ..inputs.exit_status import ExitStatus, failed_task
 from ..inputs.fields import short_name
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
@@ -260,5 +260,5 @@ def try_client(
         show(f"WRONG  {title}: {without_values(problem)}" if problem else f"ok     {title}")
     if wrong := sum(map(bool, findings.values())):
         message = f"{wrong} of {len(findings)} attempts went wrong"
-        return {"changed": True, "failed": True, "msg": message, "testbed_exit": int(ExitStatus.VERDICT_FAIL)}
+        return {"changed": True, **failed_task(message, ExitStatus.VERDICT_FAIL)}
     return {"changed": True}

@@ -36,6 +36,22 @@ class UnitFacts(BaseModel):
     shipped: dict[Text, Names] = {}
     """The lines on restarts in each of the unit's files that is in a folder for packages."""
     container: ContainerFacts | None = None
+    program: ProgramFacts | None = None
+
+
+class ProgramFacts(BaseModel):
+    """A program under supervisor, with its daemon's files, and the unit of that as its `starter`."""
+
+    section: Text = ""
+    group: Text = ""
+    state: Text = ""
+    autorestart: Literal["true", "false", "unexpected"] = "unexpected"
+    start_retries: int = 3
+    user: Text = ""
+    client: Text = ""
+    main_file: Text = ""
+    includes: Names = []
+    starter: UnitFacts = Field(default_factory=UnitFacts)
 
 
 class ContainerFacts(BaseModel):

@@ -18,7 +18,7 @@ from .site_map import Text
 MAX_ORIGINS = 100_000
 Verb = Literal[
     "wrote", "created", "installed", "started", "enabled", "disabled", "defined", "ran", "composed",
-    "scheduled", "called",
+    "scheduled", "called", "ordered", "filtered",
 ]  # fmt: skip
 
 

@@ -7,12 +7,12 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Annotated, Any
 
-from pydantic import AfterValidator, BeforeValidator, Field
+from pydantic import BeforeValidator, Field
 
 from ...module_utils.fault import Fault, fault_class, fault_kinds
 from ...module_utils.faults.action import rehearsals
-from ...module_utils.values import not_among, text
-from ..inputs.fields import Strict
+from ...module_utils.values import text
+from ..inputs.fields import Strict, among
 from ..inputs.printable import printable
 from .plan_values import Bounded, Name, Seconds
 
@@ -56,16 +56,10 @@ class PlannedStep(Strict):
     nodes: list[Name] = Field(default=[])
 
 
-def _rehearsal_kind(given: str) -> str:
-    if given not in rehearsals():
-        raise not_among("", given, rehearsals())
-    return given
-
-
 class PlannedRehearsal(Strict):
     """What the controller rehearses, with the user's own steps. A replacement hits the fault's one target."""
 
-    kind: Annotated[str, AfterValidator(_rehearsal_kind)]
+    kind: Annotated[str, among(rehearsals)]
     renew: PlannedStep | None = None
     backup: PlannedStep | None = None
     deploy: PlannedStep | None = None

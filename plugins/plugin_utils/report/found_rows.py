@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from ...module_utils.words import counted
+from ...module_utils.words import aligned, counted
 from ..inputs.printable import printable
 from ..inputs.secrets import text_without_secrets
 from ..records.kind import check_key
@@ -47,9 +47,8 @@ class FoundRows(NamedTuple):
     def lines(self) -> list[str]:
         """Return the table as aligned text."""
         head, *rows = ([printable(cell, MAX_CELL) for cell in row] for row in (self.columns, *self.rows))
-        widths = [max(map(len, column)) for column in zip(head, *rows, strict=True)]
-        rule = ["-" * width for width in widths]
-        lines = ["  ".join(map(str.ljust, row, widths)).rstrip() for row in (head, rule, *rows)]
+        rule = ["-" * max(map(len, column)) for column in zip(head, *rows, strict=True)]
+        lines = aligned([head, rule, *rows])
         return [*lines, self.more] if self.more else lines
 
 

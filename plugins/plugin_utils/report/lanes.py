@@ -4,13 +4,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import groupby
-from typing import Any
 
 from ..plan.fault_words import with_parameters
-from ..records.ledger_entry import number
+from ..records.ledger_entry import Entry, number
 from ..records.plan import Plan
 from ..records.plan_faults import PlannedFault
 from ..records.results import JudgedFault
@@ -18,7 +17,6 @@ from .refusals import REFUSES
 
 FINISHED = "finished"
 """The state of a job that has succeeded."""
-Entry = Mapping[str, Any]
 
 
 @dataclass(frozen=True, slots=True)

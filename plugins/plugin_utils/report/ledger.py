@@ -8,10 +8,9 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..inputs.printable import printable
-from ..records.ledger_entry import LEDGER_KEYS, number, total
+from ..records.ledger_entry import LEDGER_KEYS, Entry, number, total
 from .words import plainly
 
-Entry = Mapping[str, Any]
 OWN_WORDS = ("packets", "probes", "present", *LEDGER_KEYS)
 
 

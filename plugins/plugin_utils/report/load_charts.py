@@ -48,10 +48,7 @@ def limit_chart(steps: Sequence[LoadStep]) -> Chart:
 
 
 def _throughput(per_second: Rates) -> Chart:
-    parts = {
-        "answered": per_second.answered, "failed": per_second.failed,
-        "indeterminate": per_second.indeterminate, "not sent": per_second.dropped,
-    }  # fmt: skip
+    parts = {"answered": per_second.answered, **per_second.unanswered}
     top = float(max(sum(parts.values()).max(), 1.0))  # type: ignore[union-attr]
     return Chart(
         "Throughput", "by the time that operations were due", "bars", 240, (0.0, top * 1.08),

@@ -9,6 +9,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from ...module_utils.oci.installed import UNIT as CONTAINER_UNIT
+from ...module_utils.words import printable
 from ..records.short_names import short_names
 from ..records.site_map import End, Flow, SiteMap
 from ..site_map.building import is_unix
@@ -65,7 +66,9 @@ def draw_map(site_map: SiteMap) -> Drawing:
     """Return the way of a request, and the connections that stay open between hosts of one unit."""
     names = short_names(list(site_map.running))
     flows = [flow for flow in site_map.flows if _is_drawn(flow, site_map)]
-    edges = {edge: flow for flow in sorted(flows, key=_is_on_the_way) for edge in _hops(flow, site_map)}
+    edges = {
+        edge: flow for flow in sorted(flows, key=lambda flow: flow.grows) for edge in _hops(flow, site_map)
+    }
     units = [(host, unit) for host, own in site_map.running.items() for unit in own]
     places = list(dict.fromkeys([*(place for edge in edges for place in edge), *units]))
     sections = flow_lines(site_map, names)
@@ -80,10 +83,6 @@ def draw_map(site_map: SiteMap) -> Drawing:
     ]
     width = max(box.x for box in boxes) + BOX_WIDTH + BOW + MARGIN
     return Drawing(width, max(box.y for box in boxes) + BOX_HEIGHT + MARGIN, boxes, arrows, sections)
-
-
-def _is_on_the_way(flow: Flow) -> bool:
-    return flow.grows
 
 
 def _is_drawn(flow: Flow, site_map: SiteMap) -> bool:
@@ -159,11 +158,7 @@ def _box(
     ends = [one.end for one in site_map.listeners if _place(one.end) == place]
     words = program_words(End(unit=unit)) or next((end.program for end in ends), "")
     label = names.get(host, host) or ("" if unit == LOAD else OUTSIDE)
-    return Box(*corner, _shortened(label), _shortened(words), is_busy)
-
-
-def _shortened(text: str) -> str:
-    return text if len(text) <= MAX_LETTERS else f"{text[: MAX_LETTERS - 1]}…"
+    return Box(*corner, printable(label, MAX_LETTERS), printable(words, MAX_LETTERS), is_busy)
 
 
 def _arrow(caller: tuple[float, float], callee: tuple[float, float], flow: Flow, port: str) -> Arrow:

@@ -8,9 +8,8 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from itertools import groupby
-from typing import Any
 
-from ..records.ledger_entry import number
+from ..records.ledger_entry import Entry, number
 from .lanes import Span
 from .series import bucket_width_s
 
@@ -18,7 +17,6 @@ KINDS = ("read", "write")
 # Errors of a probe that did not reach its server, or got nothing back; all others are the server's own.
 _NO_ANSWER = re.compile(r"^None$|^refused$|time ?d? ?out|unreachable|connect|errno|closed|bad-answer", re.I)
 
-Entry = Mapping[str, Any]
 Tally = dict[tuple[str, str], dict[int, list[str]]]
 
 

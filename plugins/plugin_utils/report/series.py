@@ -25,9 +25,8 @@ class Rates:
     width_s: float
     middle_s: Floats
     answered: Floats
-    failed: Floats
-    indeterminate: Floats
-    dropped: Floats
+    unanswered: dict[str, Floats]
+    """By outcome, in the words of the charts."""
 
 
 def bucket_width_s(duration_s: float) -> float:
@@ -45,14 +44,12 @@ def rates(columns: Columns, duration_s: float) -> Rates:
         return counts.astype(np.float64) / width_s
 
     failed = (columns.outcome == OUTCOMES.index("fail")) & ~columns.answered
-    return Rates(
-        width_s=width_s,
-        middle_s=(edges[:-1] + edges[1:]) / 2,
-        answered=per_second(columns.answered),
-        failed=per_second(failed),
-        indeterminate=per_second(columns.outcome == OUTCOMES.index("info")),
-        dropped=per_second(columns.outcome == OUTCOMES.index("drop")),
-    )
+    unanswered = {
+        "failed": per_second(failed),
+        "indeterminate": per_second(columns.outcome == OUTCOMES.index("info")),
+        "not sent": per_second(columns.outcome == OUTCOMES.index("drop")),
+    }
+    return Rates(width_s, (edges[:-1] + edges[1:]) / 2, per_second(columns.answered), unanswered)
 
 
 def latencies(columns: Columns, duration_s: float) -> tuple[Floats, dict[str, Floats]]:
@@ -68,14 +65,9 @@ def latencies(columns: Columns, duration_s: float) -> tuple[Floats, dict[str, Fl
 
 def error_shares(per_second: Rates) -> dict[str, Floats]:
     """Return the share of the operations due in each bucket that got no answer, by outcome."""
-    due = per_second.answered + per_second.failed + per_second.indeterminate + per_second.dropped
+    due = sum(per_second.unanswered.values(), per_second.answered)
     due[due == 0] = 1.0  # nothing was due: avoids a division by zero
-    parts = {
-        "failed": per_second.failed,
-        "indeterminate": per_second.indeterminate,
-        "not sent": per_second.dropped,
-    }
-    return {name: part / due for name, part in parts.items()}
+    return {name: part / due for name, part in per_second.unanswered.items()}
 
 
 def as_record(columns: Columns, duration_s: float) -> dict[str, Any]:
@@ -86,7 +78,7 @@ def as_record(columns: Columns, duration_s: float) -> dict[str, Any]:
         "width_s": per_second.width_s,
         "middle_s": per_second.middle_s.tolist(),
         "answered": rounded(per_second.answered),
-        "unanswered": rounded(per_second.failed + per_second.indeterminate + per_second.dropped),
+        "unanswered": rounded(np.sum(list(per_second.unanswered.values()), axis=0)),
         "latency_ms": {name: rounded(values) for name, values in quantiles.items()},
     }
 

@@ -4,17 +4,18 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Iterator, Mapping
 from typing import Annotated, Any, Literal
 
-from pydantic import AfterValidator, Field, PlainValidator, ValidationError, WithJsonSchema, model_validator
+from pydantic import AfterValidator, Field, PlainValidator, WithJsonSchema, model_validator
 
 from ...module_utils.mistake import Mistake, Mistakes, mistakes_in
 from ...module_utils.quantities import as_number, percent
 from ...module_utils.values import not_among, parse_duration, quoted, schema_of
 from ..inputs.fields import SHARE_SCHEMA, Duration, Figure, Query, Share, figure, given_keys, one_of
 from ..inputs.hand_written import HandWritten
-from ..inputs.validation import problems_of
+from ..inputs.validation import parse_part
 from ..judge.criteria import all_criteria
 from .conditions import Answer
 
@@ -44,18 +45,13 @@ class QueryCriterion(HandWritten):
 def _criterion(value: object) -> float | str | QueryCriterion:
     """Return a threshold, or a criterion measured with PromQL."""
     if isinstance(value, Mapping):
-        try:
-            return QueryCriterion.model_validate(dict(value))
-        except ValidationError as error:
-            raise Mistakes(problems_of(QueryCriterion, error)) from None
+        return parse_part(QueryCriterion, dict(value))
     allowed = "a number, a duration such as 15s, or a mapping with promql and one of " + ", ".join(BOUNDS)
     if isinstance(as_number(value), str):
         return str(value)
-    try:
+    with contextlib.suppress(ValueError):
         if value is not None:
             return float(figure(value))
-    except ValueError:
-        pass
     raise Mistake(given=quoted(value), allowed=allowed)
 
 

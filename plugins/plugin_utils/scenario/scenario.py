@@ -19,7 +19,7 @@ from ..inputs.fields import Duration, Instant, Scalar, short_name
 from ..inputs.hand_written import HandWritten
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Source, parse_model
-from ..migrations.findings import migrate_finding
+from ..migrations.findings import Hosts, migrate_finding
 from ..records.plan import RECOVERY_WINDOW_S
 from ..system.outage import ScenarioOutage
 from .conditions import Broken, Condition
@@ -177,20 +177,22 @@ def find_scenario(name: str, folder: Path | None = None) -> Path:
     return files[name]
 
 
-def read_scenario_file(path: Path) -> tuple[Any, Source]:
+def read_scenario_file(path: Path, hosts: Hosts | None = None) -> tuple[Any, Source]:
     """Return the unchecked data of a scenario or a stored finding, and its lines; raises InputError."""
     data, source = read_source(path, path.name)
     try:
-        return migrate_finding(data), source
+        return migrate_finding(data, hosts), source
     except UnknownFormat as error:
         raise source.refused(error.mistake.under("finding")) from None
     except Mistake as mistake:
         raise source.refused(mistake) from None
 
 
-def load_scenario(path: Path, overrides: Mapping[str, Any] | None = None) -> Scenario:
+def load_scenario(
+    path: Path, overrides: Mapping[str, Any] | None = None, hosts: Hosts | None = None
+) -> Scenario:
     """Read and check a scenario file, of which `overrides` replaces some keys; raises InputError."""
-    data, source = read_scenario_file(path)
+    data, source = read_scenario_file(path, hosts)
     if isinstance(data, Mapping):
         data = {**data, **(overrides or {})}
     scenario = parse_model(Scenario, data, source)

@@ -8,16 +8,16 @@ import contextlib
 from collections.abc import Mapping
 from typing import Annotated, Any, Literal
 
-from pydantic import Field, PlainValidator, ValidationError, WithJsonSchema, model_validator
+from pydantic import Field, PlainValidator, WithJsonSchema, model_validator
 
 from ...module_utils.fault import fault_class, fault_kinds
-from ...module_utils.mistake import Mistake, Mistakes
+from ...module_utils.mistake import Mistake
 from ...module_utils.quantities import percent
 from ...module_utils.values import flag, not_among, quoted
 from ..inputs.fields import Duration
 from ..inputs.forms import durations
 from ..inputs.hand_written import HandWritten
-from ..inputs.validation import as_duration, problems_of
+from ..inputs.validation import as_duration, parse_part
 from .conditions import Condition, shared_keys
 
 SHORTEST_EPISODE_S, LONGEST_EPISODE_S = 1.0, 3600.0
@@ -51,10 +51,7 @@ def _fault(given: Any) -> str | dict[str, Any]:
         return str(given)
     for key in (key for key in given if key != "type" and key in shared_keys()):
         raise Mistake(key, "given, but the search draws nodes and times", allowed="the fault's parameters")
-    try:
-        Condition.model_validate({**given, "at": 0, "for": "1s"})
-    except ValidationError as error:
-        raise Mistakes(problems_of(Condition, error)) from None
+    parse_part(Condition, {**given, "at": 0, "for": "1s"})
     return dict(given)
 
 

@@ -12,7 +12,8 @@ from typing import Any, TypeVar
 
 from ...module_utils.cluster_view import ClusterView
 from ...module_utils.fault import fault_class
-from ...module_utils.lab.command import LabError, wait_until
+from ...module_utils.lab.command import LabError
+from ...module_utils.waiting import wait_until
 from ..ansible_adapter.power_client import power_client
 from ..engine.hosts import Host
 from ..inputs.printable import printable

@@ -103,11 +103,12 @@ def _rehearsed(results: Results) -> Rehearsed | None:
     if rehearsal is None:
         return None
     notes = [item.sentence for item in rehearsal.having(Status.NOT_CHECKED)]
+    caveats = [line for item in rehearsal.having(Status.PASSED) for line in item.why]
     has_restored = rehearsal.unsaved_s is not None
     return Rehearsed(
         words=rehearsal.words,
         kinds=[item.kind for item in rehearsal.having(Status.FAILED)],
-        notes=notes[:MAX_NOTES],
+        notes=[*notes, *caveats][:MAX_NOTES],
         is_checked=not notes,
         has_restored=has_restored,
         has_passed_parts=bool(rehearsal.having(Status.PASSED)),

@@ -245,7 +245,7 @@ def _written(given: str, cluster: ClusterView) -> tuple[str, Mapping[str, Any], 
         promise = cluster.promises.get(system, {}).get(names[0])
         workload = {"type": names[0], **({"promise": promise} if promise else {})}
         return system, {"name": system, "system": system, "workload": workload}, Source(system), names
-    data, source = read_scenario_file(path)
+    data, source = read_scenario_file(path, cluster)
     if is_saved_plan(path) or is_experiment(data) or not isinstance(data, Mapping):
         raise InputError(
             Mistake("scenario", given=quoted(given), allowed="a scenario, not a plan or an experiment")

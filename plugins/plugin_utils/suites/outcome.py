@@ -11,15 +11,9 @@ from pathlib import Path
 from typing import Any
 
 from ..inputs.exit_status import ExitStatus
+from ..records.judgement import gravest
 from ..records.results import Results, Verdict
 from ..records.run_state import RunState
-
-# Worst first.
-VERDICTS = {
-    "fail": ExitStatus.VERDICT_FAIL,
-    "unknown": ExitStatus.VERDICT_UNKNOWN,
-    "pass": ExitStatus.PASS,
-}
 
 
 @dataclass
@@ -77,7 +71,7 @@ def may_have_broken(folder: Path) -> bool:
 
 def worst(runs: Sequence[Run]) -> Verdict:
     """Return the worst verdict; `unknown` if there are no runs."""
-    return min((run.verdict for run in runs), key=list(VERDICTS).index, default="unknown")
+    return gravest(run.verdict for run in runs) if runs else "unknown"
 
 
 def report_path(run: Mapping[str, Any]) -> str:

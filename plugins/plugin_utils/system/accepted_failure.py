@@ -6,23 +6,21 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from pydantic import AfterValidator, BeforeValidator
+from pydantic import BeforeValidator
 
 from ...module_utils.fault import fault_class, fault_kinds
 from ...module_utils.faults.action import rehearsals
-from ...module_utils.values import not_among, text
+from ...module_utils.values import text
+from ..inputs.fields import among
 from ..inputs.hand_written import HandWritten
 
 Text = Annotated[str, BeforeValidator(text(r"\s*\S[\s\S]{0,299}", "a text of 1 to 300 characters"))]
 
 
-def _fault_name(given: str) -> str:
+def _fault_names() -> list[str]:
     variants = (variant for kind in fault_kinds() for variant in fault_class(kind).variants)
     names = [*fault_kinds(), *(variant.name for variant in variants if not variant.in_sweep)]
-    names += [cell.name for cell in rehearsals().values()]
-    if given not in names:
-        raise not_among("", given, names)
-    return given
+    return [*names, *(cell.name for cell in rehearsals().values())]
 
 
 class AcceptedFailure(HandWritten):
@@ -32,7 +30,7 @@ class AcceptedFailure(HandWritten):
     """The `kind` that a grid or a search prints with the finding, such as `data-loss`, or the name of a
     check.
     """
-    fault: Annotated[str, AfterValidator(_fault_name)]
+    fault: Annotated[str, among(_fault_names)]
     """The fault type or [variant](search-reference.md#what-is-drawn) that may cause it, such as `power` or
     `crash-all`, or a [rehearsal](rehearsals.md), such as `scheduled-jobs`.
     """

@@ -6,16 +6,16 @@ from __future__ import annotations
 
 from typing import Annotated, Any, ClassVar
 
-from pydantic import Field, PlainValidator, ValidationError, field_validator, model_validator
+from pydantic import Field, PlainValidator, field_validator, model_validator
 
-from ...module_utils.mistake import Mistake, Mistakes
+from ...module_utils.mistake import Mistake
 from ...module_utils.values import quoted
 from ..inputs.arguments import LIMIT_OPTIONS, option_values
 from ..inputs.fields import AS_IT_IS, Duration
 from ..inputs.forms import durations
 from ..inputs.hand_written import HandWritten
 from ..inputs.playbook_fields import FilePath, with_split_arguments
-from ..inputs.validation import as_duration, problems_of
+from ..inputs.validation import as_duration, parse_part
 from ..users_ansible.limiting import ONE_PATTERN
 from .commands import Command, WordsLine, long_form
 
@@ -115,11 +115,9 @@ def _any_action(given: Any) -> Action | PlaybookAction:
     """Return a playbook or a command, with only the errors of the one that was meant."""
     if isinstance(given, (Action, PlaybookAction)):
         return given
-    model = PlaybookAction if isinstance(given, dict) and "playbook" in given else Action
-    try:
-        return model.model_validate(long_form(given))
-    except ValidationError as error:
-        raise Mistakes(problems_of(model, error)) from None
+    if isinstance(given, dict) and "playbook" in given:
+        return parse_part(PlaybookAction, long_form(given))
+    return parse_part(Action, long_form(given))
 
 
 AnyAction = Annotated[

@@ -10,16 +10,16 @@ import shlex
 from collections.abc import Mapping
 from typing import Annotated, Any, ClassVar, Literal
 
-from pydantic import BeforeValidator, Field, JsonValue, PlainValidator, ValidationError, model_validator
+from pydantic import BeforeValidator, Field, JsonValue, PlainValidator, model_validator
 
 from ...module_utils.load.client_variables import is_variable, with_values
-from ...module_utils.mistake import Mistake, Mistakes
+from ...module_utils.mistake import Mistake
 from ...module_utils.stores.connection import FOR_MYSQL_8
 from ...module_utils.values import not_among
 from ..inputs.fields import AS_IT_IS, RegularExpression, one_of
 from ..inputs.forms import allows, also_takes
 from ..inputs.hand_written import HandWritten
-from ..inputs.validation import problems_of, word
+from ..inputs.validation import parse_part, word
 from .client_access import JsonPath, Login, Method, OptionalTls, Password, Setting, Status, Target
 
 PLACEHOLDERS = ("$key", "$flat_key", "$value", "$filler", "$1", "$2", "$3", "$$")
@@ -327,10 +327,7 @@ def parse_client(given: Any) -> Client:
     name = given.get("type") if isinstance(given, dict) else None
     if name not in list(TYPES):
         raise not_among("type", name, TYPES)
-    try:
-        return TYPES[name].model_validate(given)
-    except ValidationError as error:
-        raise Mistakes(problems_of(TYPES[name], error)) from None
+    return parse_part(TYPES[name], given)
 
 
 AnyClient = Annotated[Client | None, PlainValidator(parse_client), AS_IT_IS]

@@ -6,11 +6,10 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from pydantic import AfterValidator, BeforeValidator, Field, WithJsonSchema
+from pydantic import BeforeValidator, Field, WithJsonSchema
 
 from ...module_utils.fault import fault_class, fault_kinds
-from ...module_utils.values import not_among
-from ..inputs.fields import SHARE_SCHEMA, Duration, share
+from ..inputs.fields import SHARE_SCHEMA, Duration, among, share
 from ..inputs.forms import durations
 from ..inputs.hand_written import HandWritten
 from ..records.plan_criteria import PlannedOutage
@@ -18,14 +17,12 @@ from ..records.plan_criteria import PlannedOutage
 _USUAL = PlannedOutage()
 
 
-def _fault_name(given: str) -> str:
+def _fault_names() -> list[str]:
     names = []
     for kind in fault_kinds():
         variants = [*fault_class(kind).variants, *fault_class(kind).cells]
         names += [kind, *(variant.name for variant in variants if not variant.in_sweep)]
-    if given not in names:
-        raise not_among("", given, names)
-    return given
+    return names
 
 
 class OutageDefinition(HandWritten):
@@ -55,7 +52,7 @@ class OutageTerms(OutageDefinition):
     """Known single points of failure: tiers, services, groups or nodes, or one unit of them, such as `[db,
     lb/haproxy]`. Their outages are only shown, but they must recover.
     """
-    also: list[Annotated[str, AfterValidator(_fault_name)]] = Field(default=[])
+    also: list[Annotated[str, among(_fault_names)]] = Field(default=[])
     """Further fault types or variants under which a search must test `longest_outage` before it can pass,
     such as `[loss, no-cpu]`. They may also hit several hosts.
     """

@@ -7,14 +7,14 @@ from __future__ import annotations
 import contextlib
 from typing import Annotated, Any, ClassVar
 
-from pydantic import BeforeValidator, Field, PlainValidator, ValidationError, model_validator
+from pydantic import BeforeValidator, Field, PlainValidator, model_validator
 
-from ...module_utils.mistake import Mistake, Mistakes
+from ...module_utils.mistake import Mistake
 from ...module_utils.values import flag, text
 from ..inputs.fields import AS_IT_IS
 from ..inputs.forms import also_takes
 from ..inputs.hand_written import HandWritten
-from ..inputs.validation import problems_of
+from ..inputs.validation import parse_part
 from .actions import PlaybookAction
 from .commands import Command, ScriptLine, long_form
 
@@ -36,11 +36,9 @@ def _any_step(given: Any) -> StepCommand | PlaybookAction:
         return given
     if isinstance(given, str) and len(given.split()) == 1 and given.strip().endswith((".yml", ".yaml")):
         given = {"playbook": given.strip()}
-    model = PlaybookAction if isinstance(given, dict) and "playbook" in given else StepCommand
-    try:
-        return model.model_validate(long_form(given))
-    except ValidationError as error:
-        raise Mistakes(problems_of(model, error)) from None
+    if isinstance(given, dict) and "playbook" in given:
+        return parse_part(PlaybookAction, long_form(given))
+    return parse_part(StepCommand, long_form(given))
 
 
 Step = Annotated[

@@ -23,7 +23,7 @@ from ...module_utils.workload import Workload, all_workloads
 from ..images.containers import Containers
 from ..images.reading import Compose
 from ..images.service import Container
-from ..inputs.fields import RegularExpression, WorkloadName
+from ..inputs.fields import RegularExpression, WorkloadName, among
 from ..inputs.hand_written import HandWritten
 from ..records.exit_rules import AllowedCrash, ExitRules
 from .actions import Action, AnyAction
@@ -37,12 +37,6 @@ from .system_options import Option
 from .tier_units import parse_tiers
 
 Name = Annotated[str, Field(pattern=r"^[a-z][a-z0-9_]{0,40}$")]
-
-
-def _fault_type(given: str) -> str:
-    if given not in fault_kinds():
-        raise not_among("", given, fault_kinds())
-    return given
 
 
 class Series(HandWritten):
@@ -146,7 +140,7 @@ class System(LoadAndPromises):
     """With `false`, the system needs each of its nodes, so damage to one [excuses the
     others](rules.md#too-few-intact-nodes).
     """
-    recovery_step_after: list[Annotated[str, AfterValidator(_fault_type)]] = Field(default=[])
+    recovery_step_after: list[Annotated[str, among(fault_kinds)]] = Field(default=[])
     """The fault types, such as `partition`, after which the system may need its `recovery_step`. After [an
     outage](criteria.md#outages) it always may; after anything else, that is a failure.
     """

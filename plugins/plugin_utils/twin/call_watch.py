@@ -10,14 +10,13 @@ Every unknown name resolves to the same address, so a host with only a name show
 from __future__ import annotations
 
 import contextlib
-import json
 import socket
 import threading
 import time
 from collections.abc import Collection, Iterator, Mapping
 
 from ...module_utils.lab.paths import LabPaths
-from ...module_utils.linux.files import write_json
+from ...module_utils.linux.files import read_json, write_json
 from ...module_utils.packets import socket_filter as bpf
 from ...module_utils.packets.socket_filter import Instruction
 from .absent_hosts import AbsentHosts
@@ -137,8 +136,5 @@ def store_calls(paths: LabPaths, calls: Calls) -> None:
 
 def with_stored_calls(paths: LabPaths, calls: Calls) -> Calls:
     """Return these calls and those of the last deployment."""
-    try:
-        stored = json.loads((paths.secrets / FILE).read_text(encoding="utf-8"))
-    except FileNotFoundError:
-        return calls
+    stored = read_json(paths.secrets / FILE) or {}
     return {node: {*stored.get(node, ()), *calls.get(node, ())} for node in (*stored, *calls)}

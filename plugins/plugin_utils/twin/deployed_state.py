@@ -32,6 +32,10 @@ class DeployedHost(BaseModel):
     started: list[str] = []
     stopped: list[str] = []
     ports: list[int] = []
+    reachable: list[int] = []
+    """Those of the `ports` that the observer could reach."""
+    filtered: list[int] = []
+    """Those of the `ports` that its firewall kept from the observer."""
     failed: list[str] = []
     """The playbooks' units that had already failed."""
 

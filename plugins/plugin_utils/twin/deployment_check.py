@@ -182,7 +182,8 @@ class DeploymentCheck:
         facts = HostFacts()
         boot = BootFacts()
         with contextlib.suppress(ValidationError):
-            facts = HostFacts.model_validate(host.ask("describe", {"units": units, "files": [], "words": []}))
+            question = {"units": units, "files": [], "words": [], "troubled": [], "began_s": 0.0}
+            facts = HostFacts.model_validate(host.ask("describe", question))
         with contextlib.suppress(ValidationError):
             boot = BootFacts.model_validate(host.ask("after_boot", {"units": units}))
         return facts, boot

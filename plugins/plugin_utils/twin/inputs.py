@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
-from ...module_utils.linux.files import write_text
+from ...module_utils.linux.files import read_json, write_text
 from ...module_utils.mistake import Mistake
 from ...module_utils.values import not_among, quoted
 from ...module_utils.words import listed
@@ -121,9 +121,8 @@ def store(inputs: Inputs, folder: Path) -> None:
 
 def stored(folder: Path) -> Inputs | None:
     """Return the inputs that a lab has kept; None if there are none, as after a reboot of this machine."""
-    try:
-        data = json.loads((folder / INPUTS).read_text(encoding="utf-8"))
-    except FileNotFoundError:
+    data = read_json(folder / INPUTS)
+    if data is None:
         return None
     passwords = [VaultPassword(**vault) for vault in data["passwords"]]
     return Inputs(

@@ -173,6 +173,21 @@ def _forwarded_entrances(forwarders: Sequence[Entrance], own: Sequence[Entrance]
     return [guess for guess in guesses if (guess.addresses, guess.port) not in listening][:MAX_ENTRANCES]
 
 
+def outer_entrances(
+    inner: Sequence[Entrance], redirects: Mapping[str, Sequence[tuple[int, int]]]
+) -> dict[Entrance, Entrance]:
+    """Return the entrances that are redirected to others, each with that other one.
+
+    `redirects` has the outer and the inner ports of each address.
+    """
+    return {
+        entrance._replace(port=outer_port, may_be_random=False): entrance
+        for entrance in inner
+        for outer_port, inner_port in redirects.get(entrance.addresses[0], ())
+        if inner_port == entrance.port != outer_port
+    }
+
+
 def candidates(
     probes: Mapping[Entrance, Probe], holder_addresses: Sequence[str], may_verify: bool = False
 ) -> Iterator[Candidate]:

@@ -8,8 +8,9 @@ import contextlib
 import re
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
+from typing import Annotated
 
-from pydantic import TypeAdapter, ValidationError
+from pydantic import Field, TypeAdapter, ValidationError
 
 from ...module_utils.cluster_view import ClusterView
 from ..engine.hosts import Hosts
@@ -33,6 +34,7 @@ from .load_proposal import (
     candidates,
     entrances,
     load_lines,
+    outer_entrances,
     rank_of,
     with_page_first,
 )
@@ -45,6 +47,10 @@ MAX_WATCHED = 16
 MAX_NAMES = 10
 MAX_ORDERED_NAMES = 8
 _NAMES = TypeAdapter(list[HostName])
+_Port = Annotated[int, Field(ge=1, le=65535)]
+_REDIRECTS: TypeAdapter[list[tuple[int, int]]] = TypeAdapter(
+    Annotated[list[tuple[_Port, _Port]], Field(max_length=20)]
+)
 
 
 class LoadSearch:
@@ -75,8 +81,17 @@ class LoadSearch:
         tiers = {tier: [host for host in tier_of if tier_of[host] == tier] for tier in tier_of.values()}
         whole_names = [name for name in ordered if re.fullmatch(r"[a-z0-9.-]+", name)]
         names = list(dict.fromkeys([*whole_names[:MAX_ORDERED_NAMES], *_served_names(hosts, idle)]))
-        self._probes = _probe(hosts, observer, entrances(idle, tiers, cluster.nodes), names)
-        self._stores = store_candidates(self._probes, idle)
+        listening = entrances(idle, tiers, cluster.nodes)
+        outer = outer_entrances(listening, _redirects(hosts, idle, cluster.nodes))
+        probes = _probe(hosts, observer, list(dict.fromkeys([*listening, *outer])), names)
+        self._stores = store_candidates(
+            {place: probes[place] for place in listening if place in probes}, idle
+        )
+        # Users come through the outer port, so only a load on that notices a redirect that is lost.
+        hidden = {
+            inner for place, inner in outer.items() if place in probes and probes[place].protocol == "http"
+        }
+        self._probes = {place: probe for place, probe in probes.items() if place not in hidden}
         self._search = variables and StoreSearch(system, hosts, observer, idle, variables)
         self._verified = self._search.verified(self._stores) if self._search else []
         self._main: StoreLoad | None = None
@@ -141,6 +156,23 @@ def _served_names(hosts: Hosts, site_map: SiteMap) -> list[str]:
         with contextlib.suppress(ValidationError):
             names += _NAMES.validate_python(answer.get("names"))
     return list(dict.fromkeys(filter(None, names)))[:MAX_NAMES]
+
+
+def _redirects(
+    hosts: Hosts, site_map: SiteMap, addresses: Mapping[str, str]
+) -> dict[str, list[tuple[int, int]]]:
+    """Return the outer and the inner port of each redirect, by the fixed and floating addresses."""
+    answers = ask_all(
+        [hosts.by_name[name] for name in site_map.running],
+        lambda host: host.ask("redirected_ports", {"address": addresses[host.name]}),
+    )
+    redirects: dict[str, list[tuple[int, int]]] = {}
+    for name, answer in answers.items():
+        held = [address for address, holders in site_map.holders.items() if name in holders]
+        with contextlib.suppress(ValidationError):
+            own = _REDIRECTS.validate_python(answer.get("redirects"))
+            redirects |= dict.fromkeys([addresses[name], *held], own)
+    return redirects
 
 
 def _probe(

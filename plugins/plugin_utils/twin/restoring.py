@@ -21,8 +21,9 @@ from pydantic import ValidationError
 from ...module_utils.containers.deployed_disks import DeployedDisks
 from ...module_utils.containers.twin_state import DEPLOYED
 from ...module_utils.lab.cgroup import Limits
-from ...module_utils.lab.command import LabError, wait_until
+from ...module_utils.lab.command import LabError
 from ...module_utils.services import PeerGroup, short_name
+from ...module_utils.waiting import wait_until
 from ..engine.answers import Answer, problem_of
 from ..engine.hosts import Host, Hosts
 from ..engine.looking import WINDOW_S, Cartographer
@@ -34,6 +35,7 @@ from ..records.site_map import SiteMap
 from ..site_map.wholeness import differences, has_links, stopped_units
 from . import unfinished
 from .deployed_state import DeployedHost, DeployedState, Lack, Readiness, lacks, reason_against_disks
+from .filtered_ports import PortCheck, firewall_lacks
 from .holders import await_settled_holders
 from .running import Survey, ask_all, survey_hosts, wake_units
 from .unaided_boot import BootLack, boot_lacks
@@ -80,6 +82,7 @@ class Restorer:
     groups: Sequence[PeerGroup] = ()
     accepted: Mapping[str, str] = field(default_factory=dict)
     """The user's `accepted_differences`."""
+    port_check: PortCheck | None = None
 
     def is_current(self) -> bool:
         """Return whether the lab has all that it can keep of a deployment of the present repository."""
@@ -103,6 +106,8 @@ class Restorer:
         units = {host.name: [*host.settings.units, *unlisted[host.name]] for host in self.site_hosts()}
         wake_units(self.site_hosts(), surveys, units)
         hosts = {name: DeployedHost.of(survey) for name, survey in surveys.items()}
+        if self.port_check and self.disks:
+            self.port_check.note(hosts)
         state = DeployedState(checksum=self.checksum, hosts=hosts, floating_addresses=self._held(surveys))
         state.deployed_at = datetime.now(UTC).strftime("%Y-%m-%d %H:%M UTC")
         if self.cartographer:
@@ -175,6 +180,8 @@ class Restorer:
             missing = boot_lacks(state, present, self.groups, self.accepted)
             if not (missing or present.problems) and (error := self.load_problem()):
                 missing = [BootLack("load", LOAD_FAILS, error)]
+            if self.port_check:
+                missing += firewall_lacks(self.port_check.opened(state.hosts))
             is_final = all(lack.is_abandoned for lack in missing) and waited_s >= LATE_START_S
             if not present.problems and (not missing or is_final or is_overdue):
                 return missing

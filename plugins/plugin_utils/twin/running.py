@@ -12,11 +12,12 @@ from pydantic import BaseModel, Field, ValidationError
 
 from ...module_utils.faults._process_words import UNIT_TYPES
 from ...module_utils.lab.command import LabError
-from ...module_utils.linux.engine_containers import engine_of
+from ...module_utils.linux.hosted_units import is_hosted
 from ...module_utils.linux.processes import PROTECTED_UNITS
 from ...module_utils.linux.socket_activation import AT_BOOT
 from ..engine.answers import Answer, problem_of
 from ..engine.hosts import Host
+from ..records.site_map import Text
 
 SERVICE = ".service"
 # The base system of a server or a cloud image. Each name is exact, so that it takes no unit of the user's.
@@ -77,7 +78,7 @@ class Unit(BaseModel):
     @property
     def is_base(self) -> bool:
         """Whether every server has it, whatever its purpose."""
-        if engine_of(self.name):
+        if is_hosted(self.name):
             return False
         stem, has_instance, _instance = self.name.rpartition(".")[0].partition("@")
         if stem.startswith("systemd-"):  # too many to list; one of the user's has its file elsewhere
@@ -117,6 +118,8 @@ class Survey(BaseModel):
     """For each unit in `system.yml` that exists, the name that systemd has for it."""
     disabled_names: list[str] = []
     """Those of the `real_names` that do not start at boot."""
+    rootless_users: list[Text] = []
+    """Those with a container that none of their services holds."""
     ports: list[int] = []
     addresses: list[str] = []
     memory_kills: int = 0

@@ -81,6 +81,7 @@ def server_settings(
         outside_hosts=sorted({*other_hosts, *map(_download_host, site.twin.open_hosts.values())}),
         floating_addresses=list(map(str, site.twin.floating_addresses)),
         host_addresses=list(addresses.values()),
+        aliases={alias.lower(): addresses[name] for name in addresses for alias in site.hosts[name].aliases},
         earlier_orders={
             entry.name: addresses.get(entry.caller, "")
             for entry in earlier

@@ -14,9 +14,12 @@ from ..records.site_map import SiteMap
 from ..site_map.wholeness import differences, stopped_units
 from .deployed_state import DeployedState
 
+FIREWALL = "firewall"
+"""The part that is missing if a boot has opened a port."""
+
 
 class BootLack(NamedTuple):
-    """A unit, a port, a link or an address that is missing. A run would fail for it with this `kind`."""
+    """A unit, a port, a link, an address or a firewall that is missing. `kind` is how a run would fail."""
 
     part: str
     """Its name, which is the same after every boot."""

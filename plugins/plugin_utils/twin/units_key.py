@@ -64,10 +64,13 @@ def differences(
     surveys: Mapping[str, Survey],
     is_left_out: Callable[[str, str], bool] = lambda _host, _unit: False,
 ) -> Iterator[str]:
-    """Yield a sentence on services that no tier lists, and one on listed units that do not exist. Pure."""
+    """Yield a sentence each on unlisted services, on containers without a row, and on missing units. Pure."""
     unlisted: dict[str, list[str]] = {}
     missing: dict[str, list[str]] = {}
+    rootless: dict[str, list[str]] = {}
     for host, survey in surveys.items():
+        for user in survey.rootless_users:
+            rootless.setdefault(user, []).append(host)
         for service in survey.left_out(listed_units[host]):
             if not is_left_out(host, service):
                 unlisted.setdefault(service, []).append(host)
@@ -76,6 +79,8 @@ def differences(
                 missing.setdefault(unit, []).append(host)
     if unlisted:
         yield f"No tier lists {on_hosts(unlisted)}. Faults and the judge leave such services out."
+    if rootless:
+        yield f"The rootless containers of {on_hosts(rootless)} have no row. A Quadlet would have one."
     if missing:
         yield f"There is no unit {on_hosts(missing)}. A run needs every listed unit."
 

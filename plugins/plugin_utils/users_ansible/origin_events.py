@@ -27,7 +27,12 @@ RUNS_CONTAINER = re.compile(
     r"\b(?:docker|podman) (?:container )?(?:run|create) [^;&|]*?--name[= ]['\"]?([\w.-]+)"
 )
 STARTS_PROJECT = re.compile(r"\b(?:docker|podman)[- ]compose (?:[^;&|]* )?up\b")
-CALLS_ACME_CLIENT = re.compile(r"(?:^|[\s/])(certbot|dehydrated|lego|acme\.sh|acme-tiny)\s")
+CALLS_ACME_CLIENT = re.compile(r"(?:^|[\s/])(certbot|dehydrated|lego|acme\.sh|acme-tiny)(\s[^;&|\n]*)")
+NAMES_DOMAINS = re.compile(r"\s(?:-d|--domains?|--cert-name)[= ]\s*['\"]?([\w.*,-]+)")
+FIREWALL_MODULES = ("iptables", "iptables_state", "ufw", "firewalld")
+CHANGES_FIREWALL = re.compile(
+    r"(?:^|[\s/])(iptables(?= .*-[AIP] )|iptables-restore|nft(?= (?:-f|add|insert) ))"
+)
 TRUE_WORDS = ("true", "yes", "on", "y", "t", "1")
 
 
@@ -98,13 +103,25 @@ def _effects(
         yield "defined", str(arguments["name"])
     elif module in COMPOSE_MODULES and (folder := arguments.get("project_src")):
         yield "composed", str(folder)
+    elif module in FIREWALL_MODULES:
+        yield "filtered", module
     elif module in ("command", "shell"):
         command = values.get("cmd") or ""
         line = command if isinstance(command, str) else " ".join(map(str, command))
         yield from (("ran", name) for name in RUNS_CONTAINER.findall(line))
-        yield from (("called", client) for client in CALLS_ACME_CLIENT.findall(line)[:1])
+        yield from _client_calls(line)
+        yield from (("filtered", program) for program in CHANGES_FIREWALL.findall(line)[:1])
         if STARTS_PROJECT.search(line) and arguments.get("chdir"):
             yield "composed", str(arguments["chdir"])
+
+
+def _client_calls(line: str) -> Iterator[tuple[str, str]]:
+    """Yield the domains for which a command calls a client of ACME, or else the client."""
+    calls = CALLS_ACME_CLIENT.findall(line.replace("\\\n", " "))
+    lists = [names for _client, options in calls for names in NAMES_DOMAINS.findall(options)]
+    yield from (("ordered", name.lower()) for names in lists for name in names.split(",") if name)
+    if calls and not lists:
+        yield "called", calls[0][0]
 
 
 def _first(values: Mapping[str, Any], *keys: str) -> Any:

@@ -21,6 +21,7 @@ import jinja2
 from ansible.errors import AnsibleError
 from ansible.plugins.loader import lookup_loader
 from ansible.plugins.lookup import LookupBase
+from ansible.release import __version__
 
 from .secret_answers import Question, answer
 from .secret_stores import store_of
@@ -123,13 +124,21 @@ def _templating_class(name: str) -> Any:
 
 
 def _open_mappings(values: SecretValues) -> None:
-    """Let a template read any field of an open mapping: as `secret.name`, `secret['name']` or by `get`."""
+    """Let a template read any field of an open mapping: as `secret.name`, `secret['name']` or by `get`.
+
+    Before 2.19, Ansible turns a variable into a mapping if its text is JSON. So there, a made-up text has
+    fields too.
+    """
+    converts_texts = tuple(map(int, __version__.split(".")[:2])) < (2, 19)
 
     def read_field(mapping: Mapping[str, Any], name: str, _default: object = None) -> Any:
         return mapping[name] if name in mapping else values.missing_field(mapping, str(name))
 
     def with_any_field(read: Callable[..., Any], is_attribute: bool) -> Callable[..., Any]:
         def read_any(environment: Any, holder: Any, name: Any) -> Any:
+            is_field = isinstance(name, str) and not (is_attribute and hasattr(str, name))
+            if converts_texts and is_field and (key := values.key_of(holder)):
+                holder = values.fields(key)
             if isinstance(holder, dict) and isinstance(name, str) and MARK in holder and name not in holder:
                 if is_attribute and name == "get":
                     return functools.partial(read_field, holder)

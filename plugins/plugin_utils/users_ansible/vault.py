@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.mistake import Mistake
+from ..inputs.arguments import split_option
 from ..inputs.validation import InputError
 from .installation import UsersAnsible
 from .password_script import run_password_script
@@ -58,29 +59,19 @@ def split_vault_arguments(
 ) -> tuple[list[VaultSource], list[str]]:
     """Return the vault's sources in Ansible's settings and arguments, and the other arguments. Pure."""
     default = settings.get("DEFAULT_VAULT_IDENTITY", "default")
-    identities = list(settings.get("DEFAULT_VAULT_IDENTITY_LIST", ()))
+    identities = settings.get("DEFAULT_VAULT_IDENTITY_LIST", ())
     files = [settings["DEFAULT_VAULT_PASSWORD_FILE"]] if "DEFAULT_VAULT_PASSWORD_FILE" in settings else []
-    asks = bool(settings.get("DEFAULT_ASK_VAULT_PASS"))
-    others = []
-    remaining = iter(arguments)
-    for argument in remaining:
-        option, has_value, value = argument.partition("=")
-        if option in FILE_OPTIONS:
-            files.append(value if has_value else next(remaining, ""))
-        elif option == ID_OPTION:
-            identities.append(value if has_value else next(remaining, ""))
-        elif argument in ASKING_OPTIONS:
-            asks = True
-        else:
-            others.append(argument)
+    given_files, others = split_option(arguments, *FILE_OPTIONS)
+    given_identities, others = split_option(others, ID_OPTION)
+    asks = settings.get("DEFAULT_ASK_VAULT_PASS") or any(option in others for option in ASKING_OPTIONS)
     sources = []
-    for identity in identities:
+    for identity in (*identities, *given_identities):
         label, has_label, place = identity.partition("@")
         sources.append(VaultSource(label or default, place) if has_label else VaultSource(default, identity))
-    sources += [VaultSource(default, file) for file in files]
+    sources += [VaultSource(default, file) for file in (*files, *given_files)]
     if asks:
         sources.append(VaultSource(default, PROMPT))
-    return list(dict.fromkeys(sources)), others
+    return list(dict.fromkeys(sources)), [argument for argument in others if argument not in ASKING_OPTIONS]
 
 
 def ask_at_terminal(question: str) -> str:

@@ -15,7 +15,7 @@ import time
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import wait_until
+from ansible_collections.foundation.testbed.plugins.module_utils.waiting import wait_until
 from judging import assert_judged, last_campaign, last_results
 from own_project import call, cluster
 from support import ROOT

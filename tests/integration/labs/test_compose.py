@@ -10,7 +10,7 @@ import subprocess
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import wait_until
+from ansible_collections.foundation.testbed.plugins.module_utils.waiting import wait_until
 from ansible_collections.foundation.testbed.tests.support.oci_images import (
     debian_folders,
     debian_layers,

@@ -13,7 +13,7 @@ import sys
 import time
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import wait_until
+from ansible_collections.foundation.testbed.plugins.module_utils.waiting import wait_until
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.node_access import hosts_of
 from foundation_testbed import BadInput, Lab, LabError, NotProved
 from support import ROOT

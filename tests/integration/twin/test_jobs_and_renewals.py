@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.foundation.testbed.tests.support import one_host_site
+from ansible_collections.foundation.testbed.tests.support import job_site, one_host_site
 from own_project import cluster
 from rehearsing import by_name, kinds, rehearse
 
@@ -35,6 +35,28 @@ JOBS = {
     "forgotten.timer": ("failed", "not enabled"),
     "once.timer": ("failed", "RemainAfterExit"),
     "logrotate.timer": ("failed", "/etc/logrotate.d/twice"),
+    "cron.d/sound: cat": ("passed", ""),
+    "cron.d/waived: prune": ("passed", ""),
+    "cron.d/daemon: setsid": ("passed", ""),
+    "cron.d/kept: logrotate": ("passed", ""),
+    "cron.weekly/report": ("passed", ""),
+    "anacrontab: sound": ("passed", ""),
+    "cron.d/standby: systemctl": ("not checked", "condition"),
+    "cron.d/stale: cat": ("failed", "/srv/shop.db"),
+    "cron.d/absent: mysqldump": ("failed", "not found"),
+    "cron.d/ampersand: prune": ("failed", "cannot open the index"),
+    "cron.d/as-user: sudo": ("failed", "password"),
+    "piped.timer": ("failed", "/etc/shadow"),
+    "anacrontab: broken": ("failed", "/no/such/report"),
+    "cron.d/every-minute: true": ("failed", "every minute"),
+    "cron.d/backward: true": ("failed", "22-2"),
+    "cron.d/february: true": ("failed", "30 2"),
+    "cron.d/long-name: true": ("failed", "cron refuses"),
+    "cron.d/long-name: uptime": ("failed", "cron refuses"),
+    "cron.d/open-step: true": ("failed", "bad minute"),
+    "cron.yearly/archive": ("failed", "/etc/cron.yearly"),
+    "cron.d/ignored: logrotate": ("failed", "outbox.conf"),
+    "cron.d/lost: logrotate": ("failed", "/var/log/lost.log"),
 }
 CERTIFICATES = {
     "forum.example.com": ("passed", "993"),
@@ -61,7 +83,11 @@ def results_of(tmp_path_factory, kind, subnet, further_plays, **keys):
 @pytest.fixture(scope="module")
 def jobs(tmp_path_factory):
     return results_of(
-        tmp_path_factory, "jobs", "10.77.242.0/24", one_host_site.FURTHER_JOBS, longest_outage="5s"
+        tmp_path_factory,
+        "jobs",
+        "10.77.242.0/24",
+        one_host_site.FURTHER_JOBS + job_site.HIDDEN_FAILURES,
+        longest_outage="5s",
     )
 
 

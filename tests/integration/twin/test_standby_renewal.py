@@ -35,7 +35,7 @@ SITE = """
 - hosts: web
   gather_facts: false
   tasks:
-    - apt: {name: [nginx, certbot, dbus-user-session, libpam-systemd], install_recommends: false}
+    - apt: {name: [nginx, certbot], install_recommends: false}
     - systemd: {name: "{{ item }}", enabled: false, state: stopped}
       loop: [certbot.timer, logrotate.timer]
 - import_playbook: renew.yml

@@ -15,8 +15,8 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.agent import checking, cli, runner
 from ansible_collections.foundation.testbed.plugins.module_utils.checks.traffic import Traffic
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import wait_until
 from ansible_collections.foundation.testbed.plugins.module_utils.load.early_end import EarlyEnd
+from ansible_collections.foundation.testbed.plugins.module_utils.waiting import wait_until
 
 
 @pytest.fixture

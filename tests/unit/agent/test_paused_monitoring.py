@@ -9,8 +9,8 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.agent import monitoring, serve
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import wait_until
 from ansible_collections.foundation.testbed.plugins.module_utils.linux import processes
+from ansible_collections.foundation.testbed.plugins.module_utils.waiting import wait_until
 
 
 @pytest.fixture

@@ -58,12 +58,6 @@ def test_no_output_of_apt_breaks_the_plan(text):
 
 
 def test_ports_that_somebody_listens_on_are_named():
-    table = (
-        "  sl  local_address rem_address   st tx_queue\n"
-        "   0: 0100007F:094B 00000000:0000 0A 00000000:00000000\n"
-        "   1: 0100007F:1F90 0100007F:CAFE 01 00000000:00000000\n"
-    )
-    assert enrol.parse_listening(table) == {2379}
     assert enrol.ports_in_use({"etcd (client)": 2379, "etcd (peer)": 2380}, {2379}) == [
         "port 2379 is in use, but etcd (client) needs it"
     ]

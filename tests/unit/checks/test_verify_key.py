@@ -100,7 +100,7 @@ def test_tests_are_repeated_until_they_settle_and_only_new_failures_count(
     tmp_path, monkeypatch, before, after, allow_failing, expected
 ):
     monkeypatch.setattr(verifying, "PAUSE_S", 0)
-    run = Mock(folder=tmp_path, plan=plan_with(allow_failing=allow_failing), start_wall_ns=0)
+    run = Mock(folder=tmp_path, plan=plan_with(allow_failing=allow_failing), now_s=lambda: 0.0)
 
     def take(step, attempts):
         monkeypatch.setattr(verifying, "usable_time", Mock(side_effect=itertools.count(1)))

@@ -18,13 +18,14 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.containers import lab, node, systemd_limits
 from ansible_collections.foundation.testbed.plugins.module_utils.lab import bridge, cgroup, image, lock
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError, run, wait_until
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError, run
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.keys import (
     ensure_key,
     known_hosts_line,
     write_known_hosts,
 )
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
+from ansible_collections.foundation.testbed.plugins.module_utils.waiting import wait_until
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -153,8 +154,10 @@ def test_a_key_is_made_once_and_for_its_owner_alone(tmp_path):
 
 def test_known_hosts_change_only_with_their_content(tmp_path):
     path = tmp_path / "known_hosts"
-    assert write_known_hosts(path, ["b x", "a y"]) is True
-    assert write_known_hosts(path, ["a y", "b x"]) is False
+    write_known_hosts(path, ["b x", "a y"])
+    written = path.stat()
+    write_known_hosts(path, ["a y", "b x"])
+    assert path.stat().st_ino == written.st_ino
     assert path.read_text() == "a y\nb x\n"
     assert [entry.name for entry in tmp_path.iterdir()] == ["known_hosts"]
 

@@ -48,7 +48,7 @@ ORIGINS = [
 DISABLED = {"Id": "docker.service", "UnitFileState": "disabled", "InactiveExitTimestampMonotonic": "0"}
 
 
-def explain(fault, ended=None, has_started=True, **container):
+def explain(fault, ended=None, has_started=True, at_boot=("always", "unless-stopped"), **container):
     condition = {"id": "one", "at": "2s", "for": "10s", "nodes": ["web1"], **fault}
     scenario = {"name": "run", "system": "own", "duration": "20s", "conditions": [condition]}
     cluster = site(units={"web": ["docker", API]})
@@ -58,6 +58,7 @@ def explain(fault, ended=None, has_started=True, **container):
     )
     records = RunRecords(plan=plan, exits={"web1": NodeExits(exits=exits, oom_kills=[], unrecorded=[])})
     facts = {"Id": API, "InactiveExitTimestampMonotonic": "5" if has_started else "0"}
+    facts["UnitFileState"] = "enabled" if container.get("policy") in at_boot else "disabled"
     host = HostFacts(units={API: {**facts, "container": {"name": "shop_api_1", **container}}})
     results = Results(run="", scenario="", verdict="fail")
     scene = Scene(plan, results, records, SiteMap(), {"web1": host}, ORIGINS, lambda _node, _unit: [])
@@ -94,6 +95,15 @@ def explain(fault, ended=None, has_started=True, **container):
 def test_a_cause_is_named_only_if_the_facts_show_it(fault, facts, cause):
     diagnosis = explain(fault, **facts)
     assert (diagnosis and diagnosis.cause) == cause
+
+
+@pytest.mark.parametrize(
+    ("at_boot", "cause"),
+    [(["always"], "api.docker not restarted"), (["always", "unless-stopped"], "docker not enabled")],
+)
+def test_a_policy_is_blamed_for_a_boot_only_if_the_hosts_starter_would_skip_it(at_boot, cause):
+    facts = {"has_started": False, "policy": "unless-stopped", "starter": DISABLED}
+    assert explain(REBOOT, at_boot=at_boot, **facts).cause == cause
 
 
 def test_an_engine_that_is_not_enabled_leads_to_its_task_and_is_enabled():

@@ -20,6 +20,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.linux import (
 )
 from ansible_collections.foundation.testbed.plugins.module_utils.linux.container_units import (
     Starter,
+    policies_started_by,
     states_of,
 )
 from ansible_collections.foundation.testbed.plugins.module_utils.linux.engine_containers import (
@@ -206,11 +207,26 @@ def test_a_time_is_read_with_any_number_of_digits(seconds, nanoseconds):
         ({"policy": "on-failure"}, STARTING, "inactive"),
         ({"policy": "on-failure", "status": 1}, STARTING, "activating"),
         ({"policy": "on-failure", "status": 1}, UP, "failed"),
-        ({"engine": "podman", "policy": "unless-stopped"}, STARTING, "inactive"),
+        ({"engine": "podman", "policy": "unless-stopped"}, Starter(False, True, ("always",)), "inactive"),
+        ({"engine": "podman", "policy": "unless-stopped"}, STARTING, "activating"),
     ],
 )
 def test_a_container_without_a_process_is_starting_only_if_its_engine_will_start_it(recorded, starter, state):
     assert states_of(replace(Container("docker", ID, "api"), **recorded), False, "", starter)[0] == state
+
+
+@pytest.mark.parametrize(
+    ("filters", "policies"),
+    [
+        ("--filter restart-policy=always", ("always",)),
+        ("--filter should-start-on-boot=true", ("always", "unless-stopped")),
+        ("--filter restart-policy=always -f restart-policy=unless-stopped", ("always", "unless-stopped")),
+        ("", ("always",)),
+    ],
+)
+def test_the_filters_of_podmans_unit_say_which_policies_cover_a_boot(filters, policies):
+    shown = f"ExecStart={{ path=/usr/bin/podman ; argv[]=/usr/bin/podman start --all {filters} ; pid=0 }}"
+    assert policies_started_by(shown) == policies
 
 
 def notes(*events, name=API):
@@ -312,9 +328,8 @@ def test_the_log_of_a_replaced_container_is_kept_and_no_line_comes_twice(docker,
 
 
 def test_a_stopped_docker_is_not_started_through_its_socket(monkeypatch):
-    monkeypatch.setattr(
-        service_units, "show", lambda _names: service_units.parse_show("ActiveState=inactive")
-    )
+    inactive = container_streams.subprocess.CompletedProcess("systemctl", 3)
+    monkeypatch.setattr(container_streams.subprocess, "run", lambda *_words, **_keys: inactive)
     monkeypatch.setattr(container_streams.socket, "socket", None)
     with pytest.raises(OSError, match="does not run"):
         list(container_streams.events("docker", 1))

@@ -20,7 +20,7 @@ ROOT = Path(__file__).resolve().parents[3]
 ENOUGH_BYTES = 500_000_000
 OF_A_RUN, OF_A_NODE = {"folder": "{{ home }}/r"}, {"testbed_id": "t"}
 MODULES = {
-    **dict.fromkeys(("preflight", "stage", "ask_state", "collect"), OF_A_RUN),
+    "collect": OF_A_RUN,
     **dict.fromkeys(("fault_info", "lock", "heal"), OF_A_NODE),
     "partition": {**OF_A_NODE, "peers": "template", "for": "9s"},
 }
@@ -102,7 +102,7 @@ def test_hostile_nodes_leave_the_controller_as_it_is(tmp_path):
     output, names = play(PLAYBOOK, tmp_path), list(answers(tmp_path))
     for name in names:
         assert f"{name} has 10.0.0.1, one of {len(names)}" in output, output
-    assert "lookup(" in (tmp_path / "r/answers/template").read_text()
+    assert "lookup(" in output
     assert not (tmp_path / "owned").exists()
     assert not [character for character in output if character < " " and character not in "\n\t"]
     assert "\x9b" not in output

@@ -19,7 +19,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.agent import serve
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import wait_until
+from ansible_collections.foundation.testbed.plugins.module_utils.waiting import wait_until
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine import (
     logins,
     patience,

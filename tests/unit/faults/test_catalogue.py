@@ -55,7 +55,10 @@ def test_every_kind_has_a_module_an_action_and_rows(kind):
 
 @pytest.mark.parametrize("kind", fault_kinds())
 def test_a_modules_options_are_the_kinds_parameters(kind):
-    options = yaml.safe_load(module(kind).DOCUMENTATION)["options"]
+    documentation = yaml.safe_load(module(kind).DOCUMENTATION)
+    options = documentation["options"]
+    if "foundation.testbed.fault_module.max_down" in documentation["extends_documentation_fragment"]:
+        options.update(yaml.safe_load(ModuleDocFragment.MAX_DOWN)["options"])
     assert set(options) == set(allowed_keys(fault_class(kind))) - SHARED
     assert not set(options) & SHARED
     for name, parameter in fault_class(kind).parameters.items():

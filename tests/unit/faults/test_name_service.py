@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import random
 import re
 import subprocess
@@ -258,7 +259,7 @@ def test_names_have_to_resolve_as_before_also_where_lookups_were_slow(
     one = fault({"n2": None}, {"n2": before}, {"n2": []})
     monkeypatch.setattr(name_service, "RECOVERY_S", 0.0)
     monkeypatch.setattr(_lookups, "look_up", lambda asked, *_: dict.fromkeys(asked, after))
-    assert one._recovered() is well
+    assert asyncio.run(one.recovered()) is well
     assert _lookups.as_before({}, {})
     assert not _lookups.as_before({"x.org": None}, {"x.org": []})
 

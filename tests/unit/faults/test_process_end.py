@@ -16,13 +16,13 @@ STARTING = replace(WAITING, active="activating", sub="start")
 UNDO = {"units": {"engine.service": True}, "dependents": ["stack.service"]}
 
 
-def recovery(engine, stack, others=()):
+def recovery(engine, stack, others=(), pending=()):
     states = {"engine.service": engine, "stack.service": stack}
     with (
         mock.patch.object(_process_units.service_units, "show", lambda names: [states[one] for one in names]),
         mock.patch.object(_process_units, "managed_units", set),
     ):
-        return _process_units.recovery_of(UNDO, others)
+        return _process_units.recovery_of(UNDO, others, pending)
 
 
 @pytest.mark.parametrize(
@@ -41,3 +41,10 @@ def test_a_unit_that_is_up_may_still_have_its_stop_ahead(engine, stack, is_stopp
 def test_a_dependent_that_another_fault_stops_is_not_waited_for():
     other = {"hold": True, "units": {"stack.service": True}}
     assert recovery(RUNNING, STOPPING, [other]) == (True, False)
+
+
+@pytest.mark.parametrize(("invocation", "is_up"), [("a", True), ("b", False)])
+def test_a_unit_that_still_waits_for_its_first_restart_is_rid_of_the_fault(invocation, is_up):
+    waiting = replace(RUNNING, active="activating", sub="auto-restart", main_pid=0, invocation=invocation)
+    assert recovery(waiting, RUNNING) == (False, False)
+    assert recovery(waiting, RUNNING, pending=["a"]) == (is_up, False)

@@ -48,12 +48,12 @@ def fault(kind, program, node="n1"):
     )  # fmt: skip
 
 
-def judged(*exits, faults=(), ledger=(), kills=(), run=None, plan=PLAN, **rules):
+def judged(*exits, faults=(), ledger=(), kills=(), run=None, plan=PLAN, samples=(), **rules):
     plan = plan.model_copy(update={"faults": list(faults), "exits": ExitRules(**rules)})
     record = NodeExits(exits=list(exits), oom_kills=list(kills), unrecorded=[])
     entries = [{"node": "n1", "fault": "one", **entry} for entry in ledger]
     records = {"exits": {"n1": record}, "ledger": entries, "run": {"provider": "container", **(run or {})}}
-    evidence = by_rule(crashes, plan, **records)
+    evidence = by_rule(crashes, plan, samples=list(samples), **records)
     assert not any(one.doubt == "incomplete records" for one in evidence.judged), evidence.judged
     return evidence.parts(ServerExit)
 
@@ -139,6 +139,24 @@ def test_the_outage_after_a_fault_prolongs_it_but_a_later_one_does_not(from_s, v
     ran = judged_fault(id="one", applied_s=10, reverted_s=12)
     with mock.patch.multiple(RunEvidence, outages=outages, faults=[ran]):
         assert error_at(80, faults=[fault("process", KILL, "n2")]) == verdict
+
+
+@pytest.mark.parametrize(
+    ("node", "down", "verdicts_at_60_and_72"),
+    [
+        ("n2", range(11, 41), ["pass", "fail"]),
+        ("n2", range(11, 60), ["pass", "pass"]),
+        ("n2", [11, 12, *range(14, 41)], ["fail", "fail"]),
+        ("n2", range(20, 41), ["fail", "fail"]),
+        ("n3", range(11, 41), ["fail", "fail"]),
+    ],
+    ids=["slow to start", "until the end", "down again", "later", "another host"],
+)
+def test_a_fault_lasts_while_units_that_it_took_down_are_still_down(node, down, verdicts_at_60_and_72):
+    samples = [{"node": node, "t_s": at_s, "healthy": at_s not in down} for at_s in range(60)]
+    keys = {"faults": [fault("process", KILL, "n2")], "samples": samples}
+    with mock.patch.object(RunEvidence, "faults", [judged_fault(id="one", applied_s=10, reverted_s=12)]):
+        assert [error_at(at_s, **keys) for at_s in (60, 72)] == verdicts_at_60_and_72
 
 
 def test_the_episode_before_or_the_boot_of_a_site_explains_an_early_error():

@@ -394,3 +394,13 @@ def test_a_restart_that_needs_systemd_to_miss_the_oom_kill_does_not_pass(
 def test_an_expression_may_still_have_the_name_of_the_criterion():
     plan = plan_with(criteria={"longest_outage": {"promql": "up", "at_least": 1}})
     assert plan.criteria[0].query == "up"
+
+
+@pytest.mark.parametrize(("node", "verdicts"), [("app-1", []), ("other", ["unknown"])])
+def test_a_late_restart_is_decided_only_if_the_heal_has_not_hurried_it(node, verdicts):
+    plan = plan_for(application(), duration="30s", conditions=[CRASH])
+    look = {"event": "before_heal", "node": "app-1", "fault": "hit", "t_s": 20, "starting": plan.logs.units}
+    gone = {"event": "gone", "node": node, "fault": "hit", "restarts_unaided": True}
+    evidence = RunEvidence(plan, RunRecords(plan, ledger=[look | {"down": []}, gone]))
+    evidence.faults = applied(plan)
+    assert [judgement.verdict for judgement in restarts.judge(evidence)] == verdicts

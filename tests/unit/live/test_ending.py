@@ -13,7 +13,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import wait_until
+from ansible_collections.foundation.testbed.plugins.module_utils.waiting import wait_until
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
 from ansible_collections.foundation.testbed.tests.support.python_path import python_path
 

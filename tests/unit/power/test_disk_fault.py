@@ -232,7 +232,7 @@ def test_a_node_that_is_cut_meanwhile_is_slow_again(slow):
     slow.fault._keep(slow.switch, slow.entry)
     assert limit.get() == 5 and slow.fault._evidence(slow.switch, slow.entry)["present"]
     assert DiskFault.ails(slow.switch, slow.entry)
-    slow.fault._train_file(slow.switch).touch()
+    disk_fault._train_file(slow.switch, slow.fault.fault).touch()
     DiskFault.heal(slow.switch, slow.entry, [])
     assert list(slow.switch.node.paths.disk.iterdir()) == []
 

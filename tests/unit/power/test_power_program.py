@@ -13,7 +13,7 @@ import time
 from pathlib import Path
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError, wait_until
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from ansible_collections.foundation.testbed.plugins.module_utils.linux.processes import (
     command_line,
@@ -27,6 +27,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.power.provider_
     power_dir,
     works,
 )
+from ansible_collections.foundation.testbed.plugins.module_utils.waiting import wait_until
 from ansible_collections.foundation.testbed.plugins.plugin_utils.packing.agent_archive import power_archive
 
 SLOW_MACHINE_S = 60.0

@@ -90,11 +90,20 @@ def test_max_in_flight_is_an_unknown_key(compile_file):
 
 
 @pytest.mark.parametrize(
-    ("each", "generators", "users"), [(30, "observers", 30), (30, 3, 90), (10**5, 3, 10**4)]
+    ("workload", "users"),
+    [
+        ({"max_in_flight": 30}, 60),
+        ({"max_in_flight": 30, "generators": "nodes"}, 90),
+        ({"max_in_flight": 30, "generators": 4}, 120),
+        ({"max_in_flight": 10**5}, 10**4),
+        ({"max_in_flight": 1}, 8),
+        ({"max_in_flight": 1, "clients": [{"to": "n1"}, {"to": "any"}]}, 4),
+        ({"max_in_flight": 1, "types": [{"type": "register"}, {"type": "set"}]}, 16),
+    ],
 )
-def test_a_stored_finding_with_max_in_flight_runs_with_that_many_users(compile_file, each, generators, users):
+def test_a_stored_finding_with_max_in_flight_runs_with_as_many_connections(compile_file, workload, users):
     finding = {"format": 15, "kind": "error_rate", "failed": 3, "runs": 4}
-    assert connections(compile_file(finding=finding, max_in_flight=each, generators=generators)) == users
+    assert connections(compile_file(finding=finding, **workload)) == users
 
 
 def test_undeclared_client_options_reach_the_client_with_a_warning_in_the_report(compile_file, project):

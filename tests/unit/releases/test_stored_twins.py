@@ -111,3 +111,21 @@ def test_no_report_of_a_run_with_secrets_is_replaced_or_quoted(site, has_hidden)
     assert (b"Zq7planted" not in done.stdout) == has_hidden
     conclude(run, show=lambda _text: None)
     assert ((run / "report.html").read_text() == page) == has_hidden
+
+
+def test_a_package_that_came_later_is_no_reason_to_refuse_the_hosts_of_a_twin(tmp_path):
+    site = unpack(ARCHIVES / "0.33.0.tar.xz", tmp_path)
+    (cluster,) = site.glob("inventories/*/cluster.yml")
+    listing = subprocess.check_output(
+        [
+            Path(sys.executable).with_name("ansible-inventory"),
+            "-i",
+            cluster,
+            "--host",
+            "lb1.staging.example.com",
+        ],
+        cwd=site,
+        env=os.environ | python_path() | {"ANSIBLE_INVENTORY_ENABLED": "foundation.testbed.cluster"},
+        stdin=subprocess.DEVNULL,
+    )
+    assert "dbus-user-session" in json.dumps(json.loads(listing)["testbed_optional_packages"])

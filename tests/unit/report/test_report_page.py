@@ -180,7 +180,7 @@ def test_buckets_add_up_to_all_operations(tmp_path):
     records = read_run(folder)
     columns = to_columns(records.operations, records.plan)
     per_second = rates(columns, 60.0)
-    everything = per_second.answered + per_second.failed + per_second.indeterminate + per_second.dropped
+    everything = per_second.answered + sum(per_second.unanswered.values())
     assert everything.sum() * per_second.width_s == len(columns) == 3000
     assert np.allclose(everything, 50.0)
     _, quantiles = latencies(columns, 60.0)

@@ -11,6 +11,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.jobs.cron_table
     main_program,
     with_job_due,
 )
+from ansible_collections.foundation.testbed.plugins.module_utils.jobs.schedules import read_schedule
 from ansible_collections.foundation.testbed.plugins.module_utils.jobs.timers import blocker_of
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.site_node import OUTSIDE_ADDRESS
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.grid.rehearsals.job_verdicts import (  # noqa: E501
@@ -38,13 +39,14 @@ LINES = st.sampled_from(
         "@daily root b",
         "@reboot root c",
         "61 2 * * * root d",
+        "1 2 * * tuesday root e",
         "nonsense",
     ]
 )
 
 
 @pytest.mark.parametrize(
-    ("schedule", "is_valid"),
+    ("schedule", "is_plain"),
     [
         ("*/5 0-23/2 1,15 jan-mar Mon-Fri", True),
         ("0 0 * * 7", True),
@@ -54,10 +56,12 @@ LINES = st.sampled_from(
         ("*/0 * * * *", False),
         ("mon * * * *", False),
         ("@sometimes", False),
+        ("0 0 * * tuesday", False),
+        ("0/1 * * * *", False),
     ],
 )
-def test_only_a_schedule_that_every_cron_takes_is_replaced(schedule, is_valid):
-    assert ("@reboot" in with_job_due(f"{schedule}\troot true\n", 1, "/shell")) == is_valid
+def test_only_a_schedule_that_every_cron_takes_is_replaced(schedule, is_plain):
+    assert (schedule in with_job_due(f"{schedule}\troot true\n", 1, "/shell")) != is_plain
 
 
 def test_a_job_has_its_name_and_the_variables_before_it():
@@ -70,13 +74,13 @@ def test_a_job_has_its_name_and_the_variables_before_it():
 @given(st.lists(LINES, max_size=8), st.sampled_from(["", "\n"]), st.data())
 def test_one_job_becomes_due_and_what_cron_refuses_stays(lines, end, data):
     table = "\n".join(["3 4 * * * root first", *lines]) + end
-    chosen = data.draw(st.sampled_from([line for line in cron_lines(table) if line.is_valid]))
+    chosen = data.draw(st.sampled_from([line for line in cron_lines(table) if read_schedule(line.schedule)]))
     rewritten = with_job_due(table, chosen.number, "/shell")
     (due,) = (line for line in cron_lines(rewritten) if line.schedule == "@reboot")
     assert (due.rest, due.variables) == (chosen.rest, chosen.variables | {"SHELL": "/shell"})
     assert rewritten.endswith("\n") == table.endswith("\n")
-    assert [line.rest for line in cron_lines(rewritten) if not line.is_valid] == [
-        line.rest for line in cron_lines(table) if not line.is_valid
+    assert [line.schedule for line in cron_lines(rewritten) if not line.is_plain] == [
+        line.schedule for line in cron_lines(table) if not line.is_plain
     ]
 
 
@@ -139,11 +143,15 @@ def test_hosts_run_a_job_together_only_if_their_schedules_say_so():
         ([{"status": 1}, {"status": 0}], "passed"),
         ([{"status": 1}, {"status": 1}], "failed"),
         ([{"blocker": "it is off"}], "failed"),
-        ([{"status": 0, "mistake": "no PATH"}] * 2, "failed"),
+        ([{"status": 0, "hidden": "a fails in a pipe"}] * 2, "failed"),
+        ([{"status": 0, "hidden": "a fails in a pipe", "refused": ["far.test"]}] * 2, "not checked"),
+        ([{"status": 0, "hidden": "no a", "missing": "a", "refused": ["far.test"]}] * 2, "failed"),
+        ([{"status": 1, "flaw": "deletes a log"}, {"status": 0}], "failed"),
         ([{"status": 0, "refused": ["far.test"]}], "not checked"),
         ([{"status": 7, "refused": ["far.test"]}] * 2, "not checked"),
         ([{"status": 127, "refused": ["far.test"]}] * 2, "failed"),
         ([{"status": 1, "output": "cannot open /dev/sda"}] * 2, "not checked"),
+        ([{"status": 2, "output": "checkarray: E: MD subsystem not loaded"}] * 2, "not checked"),
         ([{"status": 1, "output": "cannot open /dev/null/x"}] * 2, "failed"),
         ([{"obstacle": "it has not ended"}], "not checked"),
     ],
@@ -153,6 +161,20 @@ def test_the_runs_of_a_job_decide_its_result_on_the_worst_host(tries, status):
     runs += [JobRun(job=job("b"), has_ended=True, from_s=0, to_s=1, **keys) for keys in tries]
     (item,) = job_items(runs, [])
     assert (item.status, item.hosts[-1]) == (status, "b")
+
+
+@pytest.mark.parametrize(
+    ("of_peer", "status"),
+    [
+        ({"status": 0}, "passed"),
+        ({"status": 1}, "failed"),
+        ({"obstacle": "no", "is_skipped": True}, "not checked"),
+    ],
+)
+def test_a_job_that_a_standby_skips_has_the_result_of_its_peer(of_peer, status):
+    standby = JobRun(job=job("a"), has_ended=True, from_s=0, to_s=1, obstacle="no", is_skipped=True)
+    (item,) = job_items([standby, JobRun(job=job("b"), has_ended=True, from_s=0, to_s=1, **of_peer)], [])
+    assert item.status == status
 
 
 @pytest.mark.parametrize(

@@ -188,6 +188,21 @@ def expect(expression, value):
     return {"name": expression, "assert": {"that": "actual == expected", "quiet": True}, "vars": variables}
 
 
+@pytest.mark.slow
+def test_a_made_up_text_has_fields_exactly_where_ansible_turns_a_text_of_json_into_a_mapping(repository):
+    variables = {
+        "real": """{{ '{"password": "set"}' ~ '' }}""",
+        "made_up": "{{ lookup('amazon.aws.aws_secret', 'rds') }}",
+    }
+    expected = f"{{{{ '{make_up('rds:password')}' if real is mapping else 'unset' }}}}"
+    reads = ("made_up.password | default('unset')", "made_up['password'] | default('unset')")
+    tasks = [expect(read, expected) for read in reads]
+    tasks.append(expect("made_up.upper()", make_up("rds").upper()))
+    twin = repository.twin({}, tasks, vars=variables)
+    status, results = twin.launch(Playbook(["site.yml"]), 300, never, repository.lines.append)
+    assert (status, len(results)) == (0, len(tasks)), "\n".join(repository.lines)
+
+
 def test_a_playbook_gets_made_up_and_given_values_and_no_store_is_asked(repository):
     given = {"licence": "{{ 6 * 7 }} ä", "secret/data/db:host": "db1"}
     keys_by_expression = {

@@ -50,6 +50,7 @@ class Twin:
     def __init__(self, folder, **changes):
         self.folder = folder
         self.serving = set()
+        self.served_name = ""
         self.reloads = []
         self.settings = Settings(
             **{
@@ -66,8 +67,8 @@ class Twin:
         self.names = Names(self.settings, folder, self._serves, lambda: self.reloads.append(1))
         self.services = Services(self.settings, Issuer(ISSUER), self.names)
 
-    def _serves(self, address, _host, _limit_s):
-        return address in self.serving
+    def _serves(self, address, host, _limit_s):
+        return [self.served_name or host] if address in self.serving else []
 
     def post(self, url, payload=None, header=None, caller=WEB, agent="certbot"):
         parts = {"protected": header or {}, "payload": payload}
@@ -336,3 +337,33 @@ def test_another_twin_does_not_trust_this_one_and_no_other_host_gets_a_certifica
 def test_a_malformed_body_is_only_a_value_error(data):
     with contextlib.suppress(ValueError):
         assert len(connections.read_chunks(io.BytesIO(data))) <= len(data)
+
+
+@pytest.mark.parametrize(
+    ("serving_addresses", "served_name", "aliases", "expected"),
+    [
+        ({FLOATING, WEB, MAIL}, "", {}, [FLOATING]),
+        ({MAIL}, "", {}, [MAIL]),
+        ({WEB, MAIL}, "", {}, [WEB, MAIL]),
+        (set(), "", {}, [FLOATING, WEB, MAIL]),
+        ({FLOATING}, "*.shop.test", {}, [FLOATING, WEB, MAIL]),
+        ({FLOATING}, "", {"www.shop.test": MAIL}, [MAIL]),
+    ],
+)
+def test_a_challenge_is_asked_where_its_name_may_lead(
+    tmp_path, serving_addresses, served_name, aliases, expected
+):
+    twin = Twin(tmp_path, aliases=aliases)
+    twin.serving = serving_addresses
+    twin.served_name = served_name
+    twin.order("www.shop.test")
+    twin.names.settle()
+    assert Twin(tmp_path, aliases=aliases).names.places_of("www.shop.test") == expected
+
+
+@pytest.mark.parametrize(("profile", "status"), [("classic", 201), ("shortlived", 201), ("other", 400)])
+def test_an_order_may_choose_only_a_profile_that_is_advertised(twin, profile, status):
+    directory = json.loads(twin.post("https://acme-v02.api.letsencrypt.org/directory").body)
+    order = {"identifiers": [{"type": "dns", "value": "shop.test"}], "profile": profile}
+    assert twin.post(directory["newOrder"], order).status == status
+    assert (profile in directory["meta"]["profiles"]) == (status == 201)

@@ -82,6 +82,15 @@ def test_a_playbook_that_is_given_by_its_collection_s_name_is_read(tmp_path, mon
     assert "get.example.com" in warning
 
 
+@pytest.mark.slow
+def test_a_server_that_configures_itself_is_refused_for_its_connection(tmp_path):
+    write_texts(tmp_path, SITE | {"hosts": "web1.example.org ansible_connection=local"})
+    with pytest.raises(InputError) as caught:
+        plan_twin("site", TwinRequest(["hosts"]), tmp_path)
+    (mistake,) = caught.value.mistakes
+    assert "ansible_connection=local" in mistake.given and "web1.example.org" in mistake.given
+
+
 @pytest.fixture
 def _ansible_reads_nothing(monkeypatch):
     """Answer for the user's Ansible, and fail if it is asked to read the repository."""

@@ -63,7 +63,9 @@ def test_a_whole_site_lacks_at_most_its_floating_address():
 
 
 def unit_with(*texts):
-    return SimpleNamespace(lines=[SimpleNamespace(text=text) for text in texts])
+    return SimpleNamespace(
+        facts=SimpleNamespace(program=None), lines=[SimpleNamespace(text=text) for text in texts]
+    )
 
 
 @pytest.mark.parametrize(

@@ -120,3 +120,8 @@ def test_unlisted_services_and_units_that_do_not_exist_are_named_with_their_host
     unlisted, missing = units_key.differences({"a": ["ngnix.service"], "b": []}, {"a": survey, "b": survey})
     assert unlisted.startswith("No tier lists nginx on a and b.")
     assert missing.startswith("There is no unit ngnix.service on a.")
+
+
+def test_a_rootless_container_outside_any_service_is_named_as_untested():
+    (sentence,) = units_key.differences({"db": []}, {"db": Survey(units=[], rootless_users=["app"])})
+    assert "app on db" in sentence

@@ -13,7 +13,7 @@ from unittest import mock
 
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import wait_until
+from ansible_collections.foundation.testbed.plugins.module_utils.waiting import wait_until
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import parse_cluster
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.repository_checksum import (
     repository_checksum,

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Sequence
 
-from ....module_utils.words import counted, listed
+from ....module_utils.words import counted, listed, printable
 from ...plan.promises import promises_of
 from ...records.judgement import LATE_RETURN, NOT_RESTARTED, OUTAGE, TWO_HOLDERS, Doubt
 from ...records.kind import Kind
@@ -92,8 +92,7 @@ def inconclusive_text(episode: Episode, space: Space) -> str:
 
 
 def _failure_words(kind: str) -> str:
-    words = Kind.read(kind).short_words
-    return words if len(words) <= MAX_FAILURE_WORDS else f"{words[: MAX_FAILURE_WORDS - 1]}…"
+    return printable(Kind.read(kind).short_words, MAX_FAILURE_WORDS)
 
 
 def _cost_words(shown: Episode, alike: Sequence[Episode], cost_of: CostOf, space: Space) -> list[str]:

@@ -6,8 +6,9 @@ from __future__ import annotations
 
 from pydantic import ValidationError
 
-from ....module_utils.linux.container_units import AT_BOOT, result_of
+from ....module_utils.linux.container_units import result_of
 from ....module_utils.linux.engine_containers import DOCKER, STARTERS, engine_of
+from ....module_utils.linux.unit_jobs import AT_BOOT
 from ....module_utils.services import short_name
 from ....module_utils.words import counted, listed
 from ...records.host_facts import ContainerFacts, UnitFacts
@@ -23,7 +24,7 @@ def diagnose(down: DownUnit) -> Diagnosis | None:
         return _of_engine(down, down.facts)
     if container is None or not engine_of(down.unit):
         return None
-    if container.policy in AT_BOOT[engine_of(down.unit)]:
+    if down.facts.file_state == "enabled":  # its policy covers a boot
         return _of_engine(down, container.starter) or _of_docker_s_end(down, container)
     for explain in (_of_giving_up, _of_docker_s_end, _of_last_retry, _of_policy):
         if diagnosis := explain(down, container):
@@ -106,7 +107,7 @@ def _of_docker_s_end(down: DownUnit, container: ContainerFacts) -> Diagnosis | N
     scene = down.scene
     faults = [fault for fault in scene.plan.faults if STARTERS[DOCKER] in scene.hit_units(fault, down.node)]
     has_crashed = any(fault.kind.crashes({**fault.params, "hold": False}) for fault in faults)
-    covering = ("always",) if has_crashed else AT_BOOT[DOCKER]
+    covering = ("always",) if has_crashed else AT_BOOT
     if not faults or engine_of(down.unit) != DOCKER or container.policy in covering:
         return None
     event = "a crash of Docker" if has_crashed else "a restart of Docker"

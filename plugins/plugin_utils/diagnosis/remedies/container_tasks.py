@@ -14,7 +14,7 @@ from ....module_utils.words import listed
 from ..diagnosis import Definition, Remedy
 
 POLICY = "always"
-"""`unless-stopped` covers no crash of Docker, and no boot with Podman."""
+"""`unless-stopped` covers no crash of Docker, and no boot with an older Podman."""
 RETRIES = {"register": "updated", "until": "updated.rc == 0", "retries": 10, "delay": 1}
 """Docker cannot update a container that is just exiting, as one in a crash loop often is."""
 

@@ -58,7 +58,7 @@ def review(diagnosis: Diagnosis, down: DownUnit) -> Diagnosis:
 def review_by_name(diagnosis: Diagnosis) -> Diagnosis:
     """Return a diagnosis without its remedy if that restarts a unit in `NO_AUTOMATIC_RESTARTS`.
 
-    This needs no facts, so it also works on a diagnosis that an earlier release has stored.
+    This needs no facts, so it also works on a stored diagnosis.
     """
     unit = _restarted_unit(diagnosis.remedy) if diagnosis.remedy else ""
     for pattern, objection in NO_AUTOMATIC_RESTARTS.items():

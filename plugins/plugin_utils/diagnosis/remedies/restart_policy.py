@@ -28,6 +28,8 @@ def restarts_after(policy: str, result: str) -> bool:
 
 def diagnose(down: DownUnit) -> Diagnosis | None:
     """Explain a unit that has ended without being asked to, and that systemd is told not to restart."""
+    if down.facts.program:  # systemd has no say in its restarts
+        return None
     ended = down.last_exit
     if ended is None and down.booted_s is None and down.facts.file.startswith(OF_INIT_SCRIPTS):
         return _of_init_script(down)

@@ -13,15 +13,21 @@ from ..down_unit import DownUnit
 from ..scene import is_trouble
 
 _FOLDER = re.compile(r"(?<![\w/])(?:/var)?/run/([A-Za-z0-9_][A-Za-z0-9_.-]{0,99})/")
+_IS_MISSING = re.compile(r"No such file|Directory nonexistent")
+
+
+def missing_folder(down: DownUnit) -> str | None:
+    """Return the name of a folder in /run that a unit's log names after a boot, and that its host lacks."""
+    present = down.scene.facts.get(down.node, HostFacts()).run_folders
+    if down.booted_s is None or not present:
+        return None
+    errors = [line.text for line in down.lines if is_trouble(line) or _IS_MISSING.search(line.text)]
+    return next((name for text in errors for name in _FOLDER.findall(text) if name not in present), None)
 
 
 def diagnose(down: DownUnit) -> Diagnosis | None:
     """Explain a unit that fails after a boot, and whose log names a folder that its host lacks."""
-    present = down.scene.facts.get(down.node, HostFacts()).run_folders
-    if down.booted_s is None or not present:
-        return None
-    errors = [line.text for line in down.lines if is_trouble(line) or "No such file" in line.text]
-    name = next((name for text in errors for name in _FOLDER.findall(text) if name not in present), None)
+    name = missing_folder(down)
     if name is None:
         return None
     folder = f"/run/{name}"

@@ -13,7 +13,7 @@ import yaml
 from ....module_utils.services import short_name
 from ....module_utils.words import counted, listed
 from ..diagnosis import Remedy
-from . import container_tasks
+from . import container_tasks, program_tasks
 from .start_limit import BELOW_A_SECOND, WITH_A_PAUSE, WITHOUT_LIMIT
 
 Task = dict[str, Any]
@@ -29,6 +29,8 @@ _HAS_NO_LONGER_PAUSE = f"{VARIABLE}.status.RestartUSec is match('(1s|{BELOW_A_SE
 
 def remedy_words(remedy: Remedy) -> str:
     """Return a remedy in a few words."""
+    if remedy.program:
+        return program_tasks.change_words(remedy.program)
     if remedy.definitions:
         return container_tasks.policy_words(remedy)
     if not remedy.settings:
@@ -75,6 +77,8 @@ def file_name(remedy: Remedy, *others: Remedy) -> str:
 
 def tasks_of(remedy: Remedy) -> list[Task]:
     """Return the tasks. They need no handler, as these settings take effect without a restart."""
+    if remedy.program:
+        return program_tasks.change_tasks(remedy.program)
     if remedy.definitions:
         return container_tasks.trial_tasks(remedy)
     return [*_checks(remedy), *_changes(remedy)]
@@ -179,7 +183,7 @@ def tasks_text(*remedies: Remedy) -> str:
 def _section(remedy: Remedy) -> str:
     tasks = (yaml.dump([task], Dumper=_Dumper, sort_keys=False, width=1000) for task in tasks_of(remedy))
     comment = f"# Put these at the end of the role that sets up {short_name(remedy.unit)}.\n"
-    if not remedy.settings:
+    if not (remedy.settings or remedy.program):
         comment += "# If another task has `enabled: false` for it, change that task instead.\n"
     comment += "".join(f"# {warning}\n" for warning in warnings_of(remedy))
     # ansible-lint wants a variable to start with the name of its role, which is not known here.

@@ -24,11 +24,15 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
         if fault.proved and planned.kind.crashes(planned.params):
             for look in looks_of(fault, plan, evidence.faults, evidence.records.ledger):
                 promised = plan.restarts.get(look.node, [])
-                yield from _of_node(look, promised, fault.id)
+                ends = (one for one in evidence.events("gone") if one.get("fault") == fault.id)
+                is_unaided = any(one.get("node") == look.node and one.get("restarts_unaided") for one in ends)
+                yield from _of_node(look, promised, fault.id, is_unaided)
                 yield from _unproved_restart(look, promised, fault, is_episode)
 
 
-def _of_node(look: Look, promised: list[str], fault: str) -> Iterator[Judgement]:
+def _of_node(look: Look, promised: list[str], fault: str, is_unaided: bool) -> Iterator[Judgement]:
+    """Judge one node. A restart that `is_unaided` by the heal is left to the rules on time and on health."""
+
     def words(units: list[str]) -> str:
         return f"{listed([short_name(unit) for unit in units])} on {look.node}"
 
@@ -45,7 +49,8 @@ def _of_node(look: Look, promised: list[str], fault: str) -> Iterator[Judgement]
     if others := [unit for unit in look.down if unit not in promised]:
         sentence = f"{words(others)} stayed down after the crash of fault {fault}, until its end."
         yield left_open(f"{sentence} No promise of system.yml covers that.")
-    if slow := [unit for unit in look.starting if unit in promised]:
+    slow = [unit for unit in look.starting if unit in promised]
+    if slow and not is_unaided:
         yield undecided(f"{words(slow)} was still about to restart when fault {fault} ended; make it longer.")
 
 

@@ -18,7 +18,7 @@ from ....module_utils.lab.paths import LabPaths
 from ...inputs.exit_status import ExitStatus
 from ...twin import wear
 from ..node_access import login, node_names, require_root_for_labs
-from .examples import Command
+from .examples import subcommand
 from .options import (
     as_playbook,
     enter_and_name,
@@ -29,9 +29,8 @@ from .options import (
 from .playing import needs_ansible, play
 
 
-@click.command(
+@subcommand(
     "up",
-    cls=Command,
     examples={
         "Start the project's cluster": "testbed up",
         "Build the images of the cluster shop, and start it": "testbed up -i shop --build",
@@ -60,9 +59,8 @@ def up(force: bool, kept: bool, yes: bool, **given: Any) -> None:
     play(*(("provision", "deploy", "verify") if force else ("up",)), **given)
 
 
-@click.command(
+@subcommand(
     "status",
-    cls=Command,
     examples={
         "Show the project's cluster": "testbed status",
         "Print the same for a script": "testbed status --json",
@@ -96,9 +94,8 @@ def status(inventory: Path, as_json: bool, as_map: bool, of_machine: bool) -> No
     show(enter_and_name(inventory, only_if_elsewhere=True), as_json)
 
 
-@click.command(
+@subcommand(
     "ssh",
-    cls=Command,
     examples={
         "Log in to n1": "testbed ssh n1",
         "List its failed units": "testbed ssh n1 -- systemctl --failed",
@@ -120,7 +117,7 @@ def ssh(inventory: Path, node: str, command: Sequence[str]) -> None:
     os.execvp("ssh", [*ssh_command, *(map(shlex.quote, command) if command[1:] else command)])
 
 
-@click.command("heal", cls=Command, examples={"Heal the project's cluster": "testbed heal"})
+@subcommand("heal", examples={"Heal the project's cluster": "testbed heal"})
 @with_inventory
 @as_playbook
 def heal(**given: Any) -> None:
@@ -128,7 +125,7 @@ def heal(**given: Any) -> None:
     play("heal", **given)
 
 
-@click.command("reset", cls=Command, examples={"Start again with empty data": "testbed reset"})
+@subcommand("reset", examples={"Start again with empty data": "testbed reset"})
 @with_yes
 @with_inventory
 @as_playbook
@@ -140,9 +137,8 @@ def reset(**given: Any) -> None:
     play("reset", **given)
 
 
-@click.command(
+@subcommand(
     "lock",
-    cls=Command,
     examples={"Keep faults away during repairs": "testbed lock --reason 'replacing a disk'"},
 )
 @click.option("--reason", help="Show this text when a run or a fault is refused.")
@@ -153,7 +149,7 @@ def lock(**given: Any) -> None:
     play("lock", **given)
 
 
-@click.command("unlock", cls=Command, examples={"Unlock the project's cluster": "testbed unlock"})
+@subcommand("unlock", examples={"Unlock the project's cluster": "testbed unlock"})
 @with_inventory
 @as_playbook
 def unlock(**given: Any) -> None:
@@ -161,9 +157,8 @@ def unlock(**given: Any) -> None:
     play("unlock", **given)
 
 
-@click.command(
+@subcommand(
     "down",
-    cls=Command,
     examples={
         "Remove the project's cluster": "testbed down",
         "Remove the lab of a project that was deleted": "testbed down --lab site17",
@@ -192,7 +187,7 @@ def down(lab: str | None, **given: Any) -> None:
     _on_this_machine(lambda state_dir: remove_lab(state_dir, lab))
 
 
-@click.command("prune", cls=Command, examples={"Free the caches": "testbed prune"})
+@subcommand("prune", examples={"Free the caches": "testbed prune"})
 def prune() -> None:
     """Remove the cached images and packages that no lab uses."""
     from ..machine import free_caches  # slow import, only needed here

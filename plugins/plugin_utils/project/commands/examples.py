@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import textwrap
 from collections.abc import Mapping, Sequence
+from functools import partial
 from typing import Any
 
 import click
@@ -61,3 +62,6 @@ class Command(click.Command):
         """Write the examples without wrapping them, so that they can be copied."""
         with formatter.section("Examples"):
             formatter.write(textwrap.indent(f"{self.example_text}\n", "  "))
+
+
+subcommand = partial(click.command, cls=Command)

@@ -12,7 +12,7 @@ from typing import Any
 import click
 
 from ..location import find_project
-from .examples import Command
+from .examples import subcommand
 from .options import (
     as_playbook,
     enter_and_name,
@@ -26,9 +26,8 @@ from .playing import as_text, finish, needs_ansible, play, with_absolute_paths
 TWIN_OPTIONS = ("inventories", "playbooks", "project", "ansible_playbook", "hosts_per_group")
 
 
-@click.command(
+@subcommand(
     "doctor",
-    cls=Command,
     examples={
         "Check this machine and the project": "testbed doctor",
         "Check the hosts of the cluster staging": "testbed doctor -i staging",
@@ -50,9 +49,8 @@ def doctor(inventory: Path | None, extra: Sequence[str]) -> None:
     show(examine_project(enter_and_name(inventory), variables))
 
 
-@click.command(
+@subcommand(
     "new",
-    cls=Command,
     examples={
         "Test a twin of your site": "testbed new site -i inventories/staging --playbook site.yml",
         "Test hosts that already run": "testbed new site -i inventories/staging --attach",
@@ -143,9 +141,8 @@ def new(load: str | None, attach: bool, load_from: str | None, **given: Any) -> 
     finish(lambda: new_attached(system, request, load_from) if attach else new_twin(system, request))
 
 
-@click.command(
+@subcommand(
     "try",
-    cls=Command,
     examples={"Try the client of kv against a local server": "testbed try kv 127.0.0.1:8080"},
 )
 @click.argument("system", shell_complete=names_in("roles"))

@@ -14,7 +14,7 @@ import click
 from ....module_utils.values import not_allowed
 from ..location import RUNS, runs_with
 from ..node_access import node_names, show_logs
-from .examples import Command
+from .examples import subcommand
 from .options import (
     NO_PROJECT,
     as_playbook,
@@ -25,7 +25,7 @@ from .options import (
 from .playing import finish, play
 
 
-@click.command("open", cls=Command, examples={"Open the latest report": "testbed open"})
+@subcommand("open", examples={"Open the latest report": "testbed open"})
 @click.argument("name", metavar="[RUN]", required=False, shell_complete=names_in("runs"))
 def open_report(name: str | None) -> None:
     """Open the report of a run, a grid or a search in a browser.
@@ -42,9 +42,8 @@ def open_report(name: str | None) -> None:
         click.echo("No browser was found. The report is one file, which you can copy elsewhere.")
 
 
-@click.command(
+@subcommand(
     "logs",
-    cls=Command,
     examples={
         "Show the log of n1": "testbed logs n1",
         "Show the warnings and errors of the latest run": "testbed logs --merged --level warning",
@@ -81,9 +80,7 @@ def logs(inventory: Path | None, node: str | None, merged: bool, **filters: Any)
     show_logs(inventory, node, RUNS / "ansible.log")
 
 
-@click.command(
-    "report", cls=Command, examples={"Judge the latest run after the controller has died": "testbed report"}
-)
+@subcommand("report", examples={"Judge the latest run after the controller has died": "testbed report"})
 @click.argument("run", default="latest", shell_complete=names_in("runs"))
 @with_inventory
 @as_playbook
@@ -95,9 +92,8 @@ def report(**given: Any) -> None:
     play("report", **given)
 
 
-@click.command(
+@subcommand(
     "merge",
-    cls=Command,
     examples={"Merge the shards that you have copied into one folder": "testbed merge shards/"},
 )
 @click.argument("folders", metavar="FOLDER...", nargs=-1, required=True, type=click.Path())

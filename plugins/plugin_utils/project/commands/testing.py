@@ -14,7 +14,7 @@ import click
 
 from ...inputs.environment import PLAYBOOK_VARIABLES
 from ..location import RUNS
-from .examples import Command
+from .examples import subcommand
 from .options import (
     as_playbook,
     names_in,
@@ -25,9 +25,8 @@ from .options import (
 from .playing import as_text, finish, needs_ansible, play, with_absolute_paths
 
 
-@click.command(
+@subcommand(
     "grid",
-    cls=Command,
     examples={
         "Try every cell of the project's system": "testbed grid",
         "Crash and pause the units of the tier lb": "testbed grid --only lb,crashed,paused",
@@ -69,9 +68,8 @@ def grid(only: Sequence[str], since: str | None, **given: Any) -> None:
     play("grid", only=list(map(as_text, only)), since=None if since is None else as_text(since), **given)
 
 
-@click.command(
+@subcommand(
     "run",
-    cls=Command,
     examples={
         "Run scenarios/kv_killed.yml": "testbed run kv_killed",
         "Run it with five seeds": "testbed run kv_killed --repeat 5",
@@ -102,9 +100,8 @@ def run(**given: Any) -> None:
     play("run", **given)
 
 
-@click.command(
+@subcommand(
     "search",
-    cls=Command,
     examples={
         "Search for 15 minutes": "testbed search kv --budget 15m",
         "Continue an interrupted search": "testbed search kv --resume",
@@ -135,9 +132,8 @@ def search(**given: Any) -> None:
     play("search", **given)
 
 
-@click.command(
+@subcommand(
     "regress",
-    cls=Command,
     examples={
         "Check whether the findings are fixed": "testbed regress",
         "Compare two versions": "testbed regress --before version=1.4 --after version=1.5",
@@ -183,9 +179,8 @@ def regress(before: Sequence[str], after: Sequence[str], **given: Any) -> None:
     )
 
 
-@click.command(
+@subcommand(
     "check",
-    cls=Command,
     examples={
         "Check the history of a register": "testbed check history.edn --model register",
         "Check Jepsen's latest test": "testbed check store/latest --initial 0",

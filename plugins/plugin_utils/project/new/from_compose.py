@@ -11,6 +11,7 @@ from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
+from string import digits
 
 import yaml
 
@@ -146,16 +147,14 @@ def front_services(project: Project) -> list[str]:
         key=lambda each: (bool(_port(each)), count[each.image], len(each.depends_on)),
         default=None,
     )
-    stems = {_stem(name) for name, each in servers.items() if _port(each)}
+    stems = {name.rstrip(digits) for name, each in servers.items() if _port(each)}
     return [
         name
         for name, each in servers.items()
-        if best and each.image == best.image and (_port(each) or not _port(best) or _stem(name) in stems)
+        if best
+        and each.image == best.image
+        and (_port(each) or not _port(best) or name.rstrip(digits) in stems)
     ]
-
-
-def _stem(name: str) -> str:
-    return name.rstrip("0123456789")
 
 
 def _port(service: Service) -> int:

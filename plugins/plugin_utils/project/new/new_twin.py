@@ -21,7 +21,7 @@ from ....module_utils.words import counted, printable
 from ...cluster.description import parse_cluster
 from ...inputs.arguments import LOGIN_PROMPT_OPTIONS, option_values
 from ...inputs.validation import InputError
-from ...twin.inventory import SiteInventory, read_inventory
+from ...twin.inventory import LOCAL_NAMES, SiteInventory, read_inventory
 from ...twin.survey import asking, writing
 from ...twin.survey.files import MAX_FILES, Files
 from ...twin.survey.hosts import describe_hosts
@@ -130,6 +130,24 @@ def plan_twin(name: str, request: TwinRequest, here: Path) -> NewTwin:
     )
 
 
+def _refuse_local_servers(inventory: SiteInventory) -> None:
+    """Raise InputError if the only hosts are servers that configure themselves.
+
+    Such a host could as well be the controller under another name, so only the user can say that it is not.
+    """
+    local = [name for name in inventory.members("all") if name not in LOCAL_NAMES]
+    if local and not inventory.hosts:
+        raise InputError(
+            Mistake(
+                "--inventory",
+                given=f"only hosts with ansible_connection=local, such as {printable(local[0], 100)}",
+                allowed="a host that Ansible logs in to",
+                advice="for a server that configures itself, as with ansible-pull, give a copy of the "
+                "inventory without that variable",
+            )
+        )
+
+
 def _survey(
     ansible: UsersAnsible,
     files: Files,
@@ -166,6 +184,7 @@ def _survey(
         secrets = asking.secret_names(ansible, [*inventories, playbooks[0]], inventory, vault)
         syntax_errors = syntax.result()
 
+    _refuse_local_servers(inventory)
     # The facts of a distribution choose tasks and files, so the plays are read again once it is known.
     hosts = list(describe_hosts(inventory, plays, extra, secrets, ANY_RELEASE, limit).values())
     distributions = site_distributions(hosts, trial_systems(files, vagrantfiles, hosts))

@@ -19,7 +19,7 @@ from typing import Any
 from cryptography import x509
 from cryptography.exceptions import UnsupportedAlgorithm
 
-from .authority import LIFETIME, Issuer, end_of
+from .authority import PROFILES, Issuer, end_of, lifetime_of
 from .challenges import Checked
 from .messages import Answer, Request, is_host_name, json_answer
 
@@ -38,7 +38,9 @@ DNS_PLUGIN = re.compile(r"Authenticator/\S*dns", re.IGNORECASE)
 MAX_NAMES_IN_ORDER = 100
 MAX_REMEMBERED = 2000
 ORDER_LIFETIME = timedelta(days=7)
-RENEWAL_WINDOW = timedelta(days=2)
+SHORT_LIFETIME = timedelta(days=10)
+WINDOWS_IN_LIFETIME = 45
+USUAL_PROFILE = "classic"
 # The members of a public key that its thumbprint covers (RFC 7638).
 KEY_MEMBERS = ("crv", "e", "kty", "n", "x", "y")
 
@@ -64,6 +66,7 @@ class Order:
     pending: set[str]
     answered_by: dict[str, str] = field(default_factory=dict)
     """The type of the challenge that the client has chosen for a name."""
+    profile: str = USUAL_PROFILE
     chain: str = ""
     caller: str = ""
     agent: str = ""
@@ -171,7 +174,8 @@ class Acme:
 
     def _directory(self, call: _Call) -> Answer:
         urls = {name: call.url(resource) for name, resource in DIRECTORY.items()}
-        return json_answer(200, {**urls, "meta": {"termsOfService": call.url("terms")}})
+        profiles = {name: call.url("profiles", name) for name in PROFILES}
+        return json_answer(200, {**urls, "meta": {"termsOfService": call.url("terms"), "profiles": profiles}})
 
     def _new_nonce(self, call: _Call) -> Answer:
         return Answer(200 if call.request.method == "HEAD" else 204)
@@ -205,8 +209,12 @@ class Acme:
         names = list(dict.fromkeys(map(_ordered_name, call.payload["identifiers"])))
         if not 1 <= len(names) <= MAX_NAMES_IN_ORDER:
             raise Problem(400, "malformed", f"an order has from 1 to {MAX_NAMES_IN_ORDER} names")
+        profile = call.payload.get("profile") or USUAL_PROFILE
+        if profile not in PROFILES:
+            raise Problem(400, "invalidProfile", f"the profiles are {', '.join(PROFILES)}")
         number = secrets.token_hex(16)
         order = Order(names, pending=set(names) if self._needs_challenge(call.request, names) else set())
+        order.profile = profile
         order.caller = call.request.caller
         order.agent = call.request.agent
         _remember(self._orders, number, order)
@@ -236,6 +244,7 @@ class Acme:
             "identifiers": list(map(_identifier, order.names)),
             "authorizations": [call.url("authz", number, place) for place in range(len(order.names))],
             "finalize": call.url("finalize", number),
+            "profile": order.profile,
         }
         if order.chain:
             content["certificate"] = call.url("cert", number)
@@ -295,7 +304,7 @@ class Acme:
             request = x509.load_der_x509_csr(_decode(call.payload["csr"]))
             if _requested_names(request) != set(order.names):
                 raise Problem(400, "badCSR", "the request and the order have different names")
-            order.chain = self._issuer.issue(order.names, request)
+            order.chain = self._issuer.issue(order.names, request, PROFILES[order.profile])
         except (ValueError, UnsupportedAlgorithm, x509.InvalidVersion, x509.DuplicateExtension):
             raise Problem(400, "badCSR", "the request cannot be read") from None
         return self._describe_order(call, call.arguments[0], 200)
@@ -307,13 +316,14 @@ class Acme:
         return Answer(200, chain.encode(), "application/pem-certificate-chain")
 
     def _renewal_info(self, call: _Call) -> Answer:
-        """Suggest the last third of a certificate's life, as Let's Encrypt does."""
+        """Suggest the last third of a certificate's life, or half of a short one, as Let's Encrypt does."""
         serial_number = int.from_bytes(_decode(call.arguments[0].rpartition(".")[2]))
         end = end_of(serial_number)
         if end is None:
             raise Problem(404, "malformed", "another authority has issued this certificate")
-        start = end - LIFETIME / 3
-        window = {"start": _stamp(start), "end": _stamp(start + RENEWAL_WINDOW)}
+        lifetime = lifetime_of(serial_number)
+        start = end - lifetime / (2 if lifetime < SHORT_LIFETIME else 3)
+        window = {"start": _stamp(start), "end": _stamp(start + lifetime / WINDOWS_IN_LIFETIME)}
         return json_answer(200, {"suggestedWindow": window}, **{"Retry-After": "21600"})
 
 

@@ -15,12 +15,15 @@ from cryptography.hazmat.primitives.asymmetric import ec
 
 LIFETIME = timedelta(days=90)
 """That of Let's Encrypt's certificates."""
+PROFILES = {"classic": LIFETIME, "tlsserver": timedelta(days=45), "shortlived": timedelta(hours=160)}
+"""The lifetimes that a client of Let's Encrypt can choose from. Serial numbers depend on their order."""
 AUTHORITY_LIFETIME = timedelta(days=7300)
 OWN_LIFETIME = timedelta(days=730)
 BACKDATING = timedelta(hours=1)
 TIME_LEFT = timedelta(days=2)
 """That of an aged certificate."""
 RANDOM_SERIAL_BITS = 96
+END_SERIAL_BITS = 40
 MAX_COMMON_NAME = 64
 
 
@@ -39,7 +42,7 @@ def create_authority(twin: str) -> tuple[str, str]:
 
 
 class Issuer:
-    """Signs the certificates of a twin. It stores nothing: a serial number has its certificate's end."""
+    """Signs the certificates of a twin. It stores nothing: a serial number has the end and the profile."""
 
     def __init__(self, pem: str):
         key = serialization.load_pem_private_key(pem.encode(), None)
@@ -48,9 +51,11 @@ class Issuer:
         self._key = key
         self._certificate = x509.load_pem_x509_certificate(pem.encode())
 
-    def issue(self, names: Sequence[str], request: x509.CertificateSigningRequest) -> str:
+    def issue(
+        self, names: Sequence[str], request: x509.CertificateSigningRequest, lifetime: timedelta = LIFETIME
+    ) -> str:
         """Return the chain for the key of a request, in PEM format."""
-        return self._chain(names, request, LIFETIME)
+        return self._chain(names, request, lifetime)
 
     @property
     def name(self) -> str:
@@ -61,9 +66,10 @@ class Issuer:
         """Return whether a certificate names this issuer."""
         return certificate.issuer == self._certificate.subject
 
-    def aged(self, certificate: x509.Certificate) -> x509.Certificate:
-        """Return a certificate with the same names and the same key, which is due for its renewal."""
-        return self._certificate_for(names_in(certificate), certificate, LIFETIME, age=LIFETIME - TIME_LEFT)
+    def aged(self, certificate: x509.Certificate, left: timedelta = TIME_LEFT) -> x509.Certificate:
+        """Return a certificate with the same names, key and lifetime, which has only some time left."""
+        lifetime = lifetime_of(certificate.serial_number)
+        return self._certificate_for(names_in(certificate), certificate, lifetime, age=lifetime - left)
 
     def server_identity(self, host: str) -> str:
         """Return a chain and its key, with which the stand-in itself can answer for a host."""
@@ -108,11 +114,23 @@ def names_in(certificate: x509.Certificate) -> list[str]:
 
 def end_of(serial_number: int) -> datetime | None:
     """Return when the certificate with a serial number ends; None if no `Issuer` can have chosen it."""
-    end_s = serial_number >> RANDOM_SERIAL_BITS
+    end_s = (serial_number >> RANDOM_SERIAL_BITS) % 2**END_SERIAL_BITS
     now_s = datetime.now(UTC).timestamp()
     if not now_s - AUTHORITY_LIFETIME.total_seconds() < end_s < now_s + LIFETIME.total_seconds():
         return None
     return datetime.fromtimestamp(end_s, UTC)
+
+
+def lifetime_of(serial_number: int) -> timedelta:
+    """Return the lifetime of the certificate with a serial number."""
+    lifetimes = dict(enumerate(PROFILES.values()))
+    return lifetimes.get(serial_number >> (RANDOM_SERIAL_BITS + END_SERIAL_BITS), LIFETIME)
+
+
+def _serial_number(end: datetime, lifetime: timedelta) -> int:
+    profile = next((place for place, own in enumerate(PROFILES.values()) if own == lifetime), 0)
+    dates = profile << END_SERIAL_BITS | int(end.timestamp())
+    return dates << RANDOM_SERIAL_BITS | secrets.randbits(RANDOM_SERIAL_BITS)
 
 
 def _authority_certificate(
@@ -141,7 +159,7 @@ def _builder(
     """Return a certificate without its key. Python 3.13 insists on the key identifiers and usages."""
     start = datetime.now(UTC).replace(microsecond=0) - age
     end = start + lifetime
-    serial_number = int(end.timestamp()) << RANDOM_SERIAL_BITS | secrets.randbits(RANDOM_SERIAL_BITS)
+    serial_number = _serial_number(end, lifetime)
     usage = x509.KeyUsage(
         digital_signature=True,
         content_commitment=False,

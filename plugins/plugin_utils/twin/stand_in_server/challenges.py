@@ -10,7 +10,7 @@ import socket
 import ssl
 import time
 from collections import deque
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import NamedTuple
 from urllib.parse import urljoin, urlsplit
 
@@ -31,12 +31,12 @@ class Checked(NamedTuple):
     problem: str = ""
 
 
-def check_challenge(kind: str, name: str, token: str, addresses: Sequence[str]) -> Checked:
-    """Ask each address in turn. No name is resolved, so a redirect may lead to any of them."""
+def check_challenge(kind: str, name: str, token: str, places_of: Callable[[str], Sequence[str]]) -> Checked:
+    """Ask in turn each address to which the name may lead, and likewise for the name in a redirect."""
     problem = ""
     deadline_s = time.monotonic() + ALL_ANSWERS_S
     first_url = f"http://{name}/.well-known/acme-challenge/{token}"
-    waiting = deque((address, first_url) for address in addresses)
+    waiting = deque((address, first_url) for address in places_of(name))
     seen = set(waiting)
     while waiting and time.monotonic() < deadline_s:
         address, url = waiting.popleft()
@@ -47,9 +47,8 @@ def check_challenge(kind: str, name: str, token: str, addresses: Sequence[str]) 
             continue
         if not target:
             return Checked(address=address)
-        further = [
-            (other, target) for other in dict.fromkeys([address, *addresses]) if (other, target) not in seen
-        ]
+        others = sorted(places_of(urlsplit(target).hostname or ""), key=lambda other: other != address)
+        further = [(other, target) for other in others if (other, target) not in seen]
         seen.update(further)
         waiting.extendleft(reversed(further))
     return Checked(problem=problem or "its redirects have no end")

@@ -17,7 +17,7 @@ from .authority import Issuer
 from .connections import TIMEOUT_S, serve_http, serve_https, server_context
 from .dns import answer_query
 from .messages import Answer, Request, json_answer
-from .names import Names, serves_certificate
+from .names import Names, certified_names
 from .services import Services
 from .settings import (
     CONTROL_PORT,
@@ -52,7 +52,7 @@ def main() -> None:
     )
     pem = ISSUER_FILE.read_text(encoding="utf-8")
     issuer = Issuer(pem)
-    names = Names(settings, STATE_FOLDER, partial(serves_certificate, _trusting(pem)), _reload_name_server)
+    names = Names(settings, STATE_FOLDER, partial(certified_names, _trusting(pem)), _reload_name_server)
     services = Services(settings, issuer, names)
     handlers: dict[socket.socket, Callable[[socket.socket], None]] = {
         http: partial(serve_http, services.answer),

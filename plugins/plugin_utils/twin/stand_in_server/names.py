@@ -9,10 +9,11 @@ import json
 import socket
 import ssl
 import threading
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
+from typing import Any
 
 from .messages import is_host_name
 from .settings import FORWARDS_FILE, NAMES_PORT, Settings, is_among
@@ -24,8 +25,8 @@ SETTLING_S = 6.0
 """The same after a deployment. VRRP needs 3.6 s to choose who has a floating address."""
 TLS_PORT = 443
 
-Serves = Callable[[str, str, float], bool]
-"""Returns whether an address has a valid certificate for a name; it waits for at most so many seconds."""
+Serves = Callable[[str, str, float], Collection[str]]
+"""Returns the names in an address's valid certificate for a name; it waits for at most so many seconds."""
 
 
 @dataclass
@@ -34,6 +35,8 @@ class Ordered:
 
     caller: str
     address: str = ""
+    servers: list[str] = field(default_factory=list)
+    """The addresses that have served a certificate with this very name after the last deployment."""
 
 
 class Names:
@@ -83,9 +86,21 @@ class Names:
         ordered = self._ordered.get(name)
         if ordered is None or is_among(host, self._settings.outside_hosts):
             return self._settings.outside_address
-        if not ordered.address and (serving := self._find_server(host, ordered, LOOKUP_S)):
-            self._choose(ordered, serving)
+        if not ordered.address and (first := next(self._find_servers(host, ordered, LOOKUP_S), None)):
+            self._choose(ordered, first[0])
         return ordered.address or self._default_address(ordered)
+
+    def places_of(self, host: str) -> list[str]:
+        """Return the addresses to which a name may lead in the real DNS, and so an authority's challenge.
+
+        A name that is served at a floating address leads there, and not to the hosts behind that.
+        """
+        settings = self._settings
+        if host in settings.aliases:
+            return [settings.aliases[host]]
+        servers = self._ordered[host].servers if host in self._ordered else []
+        floating = [address for address in servers if address in settings.floating_addresses]
+        return floating or servers or [*settings.floating_addresses, *settings.host_addresses]
 
     def _is_the_sites(self, host: str) -> bool:
         """Return whether the site has ordered a name that is among the notified hosts, as for its own chat.
@@ -99,22 +114,28 @@ class Names:
         """Choose the address of every ordered name again."""
 
         def settle_name(name: str, ordered: Ordered) -> None:
-            serving = self._find_server(name.replace("*", "www"), ordered, SETTLING_S)
-            self._choose(ordered, serving or self._default_address(ordered))
+            served = dict(self._find_servers(name.replace("*", "www"), ordered, SETTLING_S))
+            with self._lock:
+                # A wildcard that merely covers the name says nothing about where it leads.
+                ordered.servers = [address for address, names in served.items() if name in names]
+                ordered.address = next(iter([*ordered.servers, *served]), self._default_address(ordered))
+                self._store()
 
         ordered = self.ordered
         with ThreadPoolExecutor(16) as pool:
             list(pool.map(settle_name, ordered, ordered.values()))
 
-    def _find_server(self, host: str, ordered: Ordered, limit_s: float) -> str:
-        """Return the first address that serves a name's certificate; empty if none does."""
+    def _find_servers(
+        self, host: str, ordered: Ordered, limit_s: float
+    ) -> Iterator[tuple[str, Collection[str]]]:
+        """Return each address that serves a certificate for a name, with the names in that."""
         settings = self._settings
         addresses = [*settings.floating_addresses, self._default_address(ordered), *settings.host_addresses]
         addresses = list(dict.fromkeys(addresses))
         pool = ThreadPoolExecutor(len(addresses))
         answers = pool.map(lambda address: self._serves(address, host, limit_s), addresses)
         pool.shutdown(wait=False)  # a silent host holds up only those that come after it
-        return next((address for address, serves in zip(addresses, answers, strict=True) if serves), "")
+        return ((address, names) for address, names in zip(addresses, answers, strict=True) if names)
 
     def _default_address(self, ordered: Ordered) -> str:
         """Return the caller, unless that is the controller."""
@@ -152,17 +173,18 @@ def _replace(path: Path, text: str) -> bool:
     return True
 
 
-def serves_certificate(context: ssl.SSLContext, address: str, host: str, limit_s: float) -> bool:
-    """Return whether the port for HTTPS of an address has a certificate for a host that `context` accepts."""
+def certified_names(context: ssl.SSLContext, address: str, host: str, limit_s: float) -> list[str]:
+    """Return the names in the certificate for a host on an address's port 443, if `context` accepts that."""
     for _attempt in range(2):  # the kernel looks for the owner of an address for only 3 s
         try:
             with (
                 socket.create_connection((address, TLS_PORT), limit_s / 2) as connection,
-                context.wrap_socket(connection, server_hostname=host),
+                context.wrap_socket(connection, server_hostname=host) as encrypted,
             ):
-                return True
+                alternatives: Any = (encrypted.getpeercert() or {}).get("subjectAltName", ())
+                return [name for _kind, name in alternatives]
         except (ConnectionError, ssl.SSLError, UnicodeError):
             break
         except OSError:
             continue
-    return False
+    return []

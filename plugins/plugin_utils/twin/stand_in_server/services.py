@@ -55,8 +55,10 @@ class Services:
         self._checks_until_s = time.monotonic() + seconds
 
     def _check(self, kind: str, name: str, token: str, caller: str) -> Checked:
-        own = [*self._settings.floating_addresses, *self._settings.host_addresses]
-        return check_challenge(kind, name, token, sorted(own, key=lambda address: address != caller))
+        def places_of(host: str) -> list[str]:
+            return sorted(self._names.places_of(host), key=lambda address: address != caller)
+
+        return check_challenge(kind, name, token, places_of)
 
     def settle(self) -> None:
         """Choose where the ordered names lead. A server that has just started may still be ordering."""

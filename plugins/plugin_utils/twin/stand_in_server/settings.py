@@ -35,6 +35,8 @@ class Settings:
     """Hosts that stay outside even if the site orders a certificate for them."""
     floating_addresses: list[str] = field(default_factory=list)
     host_addresses: list[str] = field(default_factory=list)
+    aliases: dict[str, str] = field(default_factory=dict)
+    """The address of each name that the user has given to a host as an alias."""
     earlier_orders: dict[str, str] = field(default_factory=dict)
     """The address that has ordered each name before. A new observer knows nothing of that."""
     challenges_ansible: bool = False

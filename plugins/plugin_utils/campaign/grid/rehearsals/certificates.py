@@ -15,7 +15,7 @@ from cryptography.hazmat.primitives.serialization import Encoding
 from .....module_utils.services import short_name
 from .....module_utils.words import listed
 from ....inputs.printable import printable
-from ....twin.stand_in_server.authority import Issuer, names_in
+from ....twin.stand_in_server.authority import LIFETIME, Issuer, lifetime_of, names_in
 
 SHOWN_SERVERS = 3
 
@@ -27,6 +27,12 @@ class Port(NamedTuple):
     number: int
     server_name: str
     unit: str = ""
+    program: str = ""
+
+    @property
+    def is_of_postfix(self) -> bool:
+        """Whether Postfix serves it, whose processes read their certificates whenever they are replaced."""
+        return self.unit.startswith("postfix") or self.program in ("master", "smtpd")
 
 
 def port_words(ports: Sequence[Port]) -> str:
@@ -56,6 +62,12 @@ class SiteCertificate:
     def name(self) -> str:
         """What the user calls it."""
         return printable(self.names[0], 100)
+
+    @property
+    def lifetime_s(self) -> float:
+        """The shortest lifetime of its versions."""
+        parsed = filter(None, map(parse_certificate, self.versions))
+        return min((lifetime_of(one.serial_number) for one in parsed), default=LIFETIME).total_seconds()
 
     @property
     def server_name(self) -> str:

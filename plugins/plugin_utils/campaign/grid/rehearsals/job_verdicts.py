@@ -8,17 +8,17 @@ import re
 from collections import Counter
 from collections.abc import Sequence
 
+from .....module_utils.jobs.failures import NOT_STARTED
 from .....module_utils.words import listed
 from ....records.kind import Kind, Source
 from ....records.origins import Origin
 from ....records.rehearsal import Item, RanJob, Status
 from .site_jobs import JobRun, places_of
 
-NOT_STARTED = (126, 127)
-"""The statuses of a shell for a program that it cannot run. No outside host explains these."""
 _OF_A_MACHINE = re.compile(
     r"(?i)/dev/(sd|vd|xvd|nvme|md|mapper|loop|fuse|ipmi|disk)\S*|/(proc/sys|sys)/\S+.*(read-only|denied|permitted)"
-    r"|modprobe|kernel module|no devices? found|FITRIM|(clock|time).*operation not permitted"
+    r"|modprobe|kernel module|subsystem not loaded"
+    r"|no devices? found|FITRIM|(clock|time).*operation not permitted"
 )
 _GRAVEST_FIRST = (Status.FAILED, Status.NOT_CHECKED, Status.PASSED)
 
@@ -28,10 +28,22 @@ def job_items(runs: Sequence[JobRun], origins: Sequence[Origin]) -> list[Item]:
     tries: dict[tuple[str, str], list[JobRun]] = {}
     for run in runs:
         tries.setdefault((run.job.name, run.job.host), []).append(run)
-    by_name: dict[str, list[Item]] = {}
+    by_name: dict[str, list[Sequence[JobRun]]] = {}
     for (name, _host), own in tries.items():
-        by_name.setdefault(name, []).append(_of_one_host(own, origins))
-    return [_gravest(items) for items in by_name.values()]
+        by_name.setdefault(name, []).append(own)
+    return [_of_all_hosts(hosts_tries, origins) for hosts_tries in by_name.values()]
+
+
+def _of_all_hosts(hosts_tries: Sequence[Sequence[JobRun]], origins: Sequence[Origin]) -> Item:
+    """A standby that skips a job by its condition does not count if a peer has run the job."""
+    items = [_of_one_host(tries, origins) for tries in hosts_tries]
+    if any(item.status == Status.PASSED for item in items):
+        items = [
+            item
+            for item, tries in zip(items, hosts_tries, strict=True)
+            if item.status == Status.FAILED or not tries[-1].is_skipped
+        ]
+    return _gravest(items)
 
 
 def _gravest(items: Sequence[Item]) -> Item:
@@ -52,20 +64,26 @@ def _of_one_host(tries: Sequence[JobRun], origins: Sequence[Origin]) -> Item:
     name = first.job.name
     item = Item(name=name, status=Status.PASSED, sentence=f"{name} ran.", hosts=[first.job.host])
     item.periods_s = [(run.from_s, run.to_s) for run in tries]
-    item.where = places_of(first.job, origins, first.output if first.has_failed else "")
-    if reason := why_not_checked(tries):
-        return item.model_copy(
-            update={"status": Status.NOT_CHECKED, "sentence": f"{name} was not checked: {reason}."}
-        )
+    reason = why_not_checked(tries)
+    flaw = next(filter(None, [*(run.flaw for run in tries), first.job.flaw]), "")
+    item.where = places_of(first.job, origins, f"{first.output if first.has_failed else ''} {flaw}")
     if last.blocker:
         item.title = f"The job {name} never runs"
         item.sentence = f"{name} never runs: {last.blocker}."
-    elif last.has_failed:
+    elif last.has_failed and not reason:
         item.title = f"The job {name} fails"
-        ending = f"with status {last.status}" if last.status else "although its status is 0"
+        ending = f"with status {last.status}" if last.status else "although its status hides that"
         item.sentence = f"{name} fails {ending}, also after the other jobs."
-        item.why = [f"{first.mistake}."] if first.mistake else []
+        causes = (last.hidden, last.mistake, f"It also {flaw}" if flaw else "")
+        item.why = [f"{cause}." for cause in causes if cause]
         item.log = first.error_line
+    elif flaw:
+        item.title = f"The job {name} is set up wrongly"
+        item.sentence = f"{name} {flaw}."
+    elif reason:
+        return item.model_copy(
+            update={"status": Status.NOT_CHECKED, "sentence": f"{name} was not checked: {reason}."}
+        )
     else:
         return item
     return item.model_copy(update={"status": Status.FAILED, "kind": Kind(name, Source.JOB).key})
@@ -76,7 +94,7 @@ def why_not_checked(tries: Sequence[JobRun]) -> str:
     last = tries[-1]
     if last.obstacle or last.blocker:
         return last.obstacle
-    if last.mistake or last.status in NOT_STARTED:
+    if last.mistake or last.missing or last.status in NOT_STARTED:  # no outside host explains these
         return ""
     if refused := [target for run in tries for target in run.refused]:
         return f"the twin's seal has kept it from reaching {refused[0]}"

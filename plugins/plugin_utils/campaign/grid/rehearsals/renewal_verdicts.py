@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from .....module_utils.words import counted, listed
@@ -19,12 +19,14 @@ from ....records.origins import Origin
 from ....records.rehearsal import Item, Status
 from ....twin.stand_in_report import Attempt
 from .certificates import Port, SiteCertificate, port_words
+from .renewers import Loop, Renewer
 from .site_jobs import JobRun, places_of
 from .steps import StepResult
 
 RENEWS_ITSELF = re.compile(r"(?i)caddy|certmagic|traefik|mod_md|nginx|angie")
 """The User-Agents of servers that renew by a timer of their own, which only a restart brings forward."""
 SHOWN = 3
+DAY_S = 86400
 _ARCHIVED = re.compile(r"/archive/|/backup/|-\d{9,}\.")
 
 
@@ -45,6 +47,13 @@ class Renewal:
     """By host, the files that still have the aged certificate."""
     only_at_start: bool = False
     """Whether only a restart of its servers has led to an order, which no timer of theirs would repeat."""
+    loops: list[Loop] = field(default_factory=list)
+    restarted: list[str] = field(default_factory=list)
+    """The units that were restarted last, because nothing else had helped."""
+    too_rare: Renewer | None = None
+    """What has renewed it, but has left it alone when it would not have lasted until the next turn."""
+    obstacle: str = ""
+    """Why its last step has not got a fair try."""
 
     @property
     def issued(self) -> list[Attempt]:
@@ -55,6 +64,34 @@ class Renewal:
     def is_done(self) -> bool:
         """Whether a new certificate is on all ports."""
         return bool(self.issued) and not self.stale_ports
+
+    @property
+    def ordering_runs(self) -> list[JobRun]:
+        """The runs during which their hosts got the certificate, or else ordered it."""
+        runs = []
+        for attempt in self.issued or self.attempts:
+            at_s = attempt.wall_s - self.start_wall_s
+            meanwhile = [run for run in self.runs if run.from_s <= at_s <= run.to_s]
+            own = [run for run in meanwhile if run.job.host == self.host_names.get(attempt.caller)]
+            runs += own or meanwhile
+        return runs
+
+    @property
+    def sleeping_renewers(self) -> list[Loop]:
+        """The loops that may renew it after their sleep."""
+        return [loop for loop in self.loops if loop.may_renew and loop.sleep_s]
+
+    @property
+    def stale_loops(self) -> list[Loop]:
+        """The units of the stale ports that have a timer of their own."""
+        stale = {(port.host, port.unit) for port in self.stale_ports}
+        return [loop for loop in self.loops if loop.has_timer and (loop.host, loop.unit) in stale]
+
+    def has_timer_in(self, units: Collection[tuple[str, str]]) -> bool:
+        """Return whether a timer will repeat what these units of some hosts have ordered at their start."""
+        own = (loop for loop in self.loops if (loop.host, loop.unit) in units)
+        renews_itself = any(RENEWS_ITSELF.search(attempt.agent) for attempt in self.attempts)
+        return renews_itself or any(loop.may_renew and loop.has_timer for loop in own)
 
     @property
     def of_clients(self) -> list[JobRun]:
@@ -71,10 +108,12 @@ def renewal_item(renewal: Renewal, origins: Sequence[Origin]) -> Item:
     """Return the result for one certificate."""
     name = renewal.certificate.name
     item = Item(name=name, status=Status.NOT_CHECKED, sentence="")
+    if renewal.too_rare and not renewal.obstacle:
+        return _too_rare(item, renewal, renewal.too_rare, origins)
     if renewal.is_done:
         if doubt := _doubt_in_renewal(renewal):
             return _with(item, sentence=f"{name} was renewed, but {doubt}.")
-        return _with(item, status=Status.PASSED, sentence=_success(renewal))
+        return _with(item, status=Status.PASSED, sentence=_success(renewal), why=_caveats(renewal))
     if obstacle := _obstacle(renewal):
         return _with(item, sentence=f"{name} was not checked: {obstacle}.")
     culprit = _culprit(renewal)
@@ -99,7 +138,35 @@ def _with(item: Item, **fields: object) -> Item:
     return Item.model_validate(item.model_dump() | fields)
 
 
+def _too_rare(item: Item, renewal: Renewal, renewer: Renewer, origins: Sequence[Origin]) -> Item:
+    name = renewal.certificate.name
+    gap = _days(renewer.gap_s)
+    lifetime_s = renewal.certificate.lifetime_s
+    why = f"With {gap} left, it did not order a new certificate. Let it run daily."
+    if renewer.gap_s >= lifetime_s:
+        why = f"The certificate lasts only {_days(lifetime_s)}. Let it run daily."
+    where = places_of(renewer.job, origins) if renewer.job else []
+    return _with(
+        item,
+        status=Status.FAILED,
+        kind=Kind(name, Source.CERTIFICATE).key,
+        hosts=[renewer.host],
+        title=f"{name} can expire between two renewals",
+        sentence=f"{renewer.name} renews {name}, but up to {gap} lie between two of its runs.",
+        why=[why],
+        where=first_few([*where, *_places_of_client(renewal, origins)]),
+    )
+
+
+def _days(seconds: float) -> str:
+    return counted(int(seconds // DAY_S), "day")
+
+
 def _doubt_in_renewal(renewal: Renewal) -> str:
+    if renewal.obstacle:
+        return f"its schedule was not checked: {renewal.obstacle}"
+    if renewal.restarted and not renewal.has_timer_in([(loop.host, loop.unit) for loop in renewal.loops]):
+        return f"only after a restart of {listed(renewal.restarted)}, in which no timer was seen"
     if not all(attempt.is_checked for attempt in renewal.issued):
         return "its challenge was not checked, as one by DNS cannot be"
     return "" if renewal.certificate.ports else "no port was seen to serve it"
@@ -110,13 +177,23 @@ def _success(renewal: Renewal) -> str:
     hosts = listed([renewal.host_names.get(address, address) for address in addresses])
     name = renewal.certificate.name
     ports = port_words(renewal.certificate.ports)
-    return f"{name} was renewed. {hosts} answered its challenge, and it is new on {ports}."
+    sentence = f"{name} was renewed. {hosts} answered its challenge, and it is new on {ports}."
+    return " ".join([sentence, *_caveats(renewal)])
+
+
+def _caveats(renewal: Renewal) -> list[str]:
+    if not renewal.restarted:
+        return []
+    units = listed(renewal.restarted)
+    return [f"Only a restart of {units} has renewed {renewal.certificate.name}, so its timer is not tested."]
 
 
 def _obstacle(renewal: Renewal) -> str:
     """Return why a renewal may have failed only in a twin. A challenge that has failed is certain."""
     if not renewal.issued and any(attempt.problem for attempt in renewal.attempts):
         return ""
+    if renewal.obstacle:
+        return renewal.obstacle
     if renewal.step and renewal.step.obstacle:
         return renewal.step.obstacle
     if renewal.refused:
@@ -124,9 +201,20 @@ def _obstacle(renewal: Renewal) -> str:
     for run in renewal.of_clients:
         if run.obstacle:
             return f"{run.obstacle} ({run.job.name})"
+    if loop := _untested_timer(renewal):
+        return f"{loop.name} has a loop or a cron of its own, which could not be brought forward"
     if not renewal.certificate.paths:
         return "no file has it in PEM format, so it could not be made due"
     return "" if renewal.certificate.ports else "no port was seen to serve it, so it may no longer be in use"
+
+
+def _untested_timer(renewal: Renewal) -> Loop | None:
+    """Return a unit whose own timer may yet order the certificate, or reload all ports that are stale."""
+    if not renewal.attempts:
+        return next((loop for loop in renewal.loops if loop.may_renew and loop.has_timer), None)
+    stale_units = {(port.host, port.unit) for port in renewal.stale_ports}
+    is_explained = renewal.issued and len(renewal.stale_loops) == len(stale_units)
+    return next(iter(renewal.stale_loops), None) if is_explained else None
 
 
 def _failed_step(renewal: Renewal) -> tuple[str, str, list[str]]:
@@ -170,8 +258,8 @@ def _not_ordered(renewal: Renewal) -> tuple[str, str, list[str]]:
 def _ending(run: JobRun) -> str:
     if run.blocker:
         return f"never runs: {run.blocker}"
-    if run.mistake:
-        return f"fails: {run.mistake}"
+    if run.mistake or run.hidden:
+        return f"fails: {run.mistake or run.hidden}"
     return f"exits with status {run.status}" if run.status else "ran without ordering it"
 
 
@@ -192,10 +280,8 @@ def _stale(renewal: Renewal) -> tuple[str, str, list[str]]:
 
 def _culprit(renewal: Renewal) -> JobRun | None:
     """Return the run of the job that has ordered the certificate, or else that should have."""
-    times_s = [attempt.wall_s - renewal.start_wall_s for attempt in renewal.issued or renewal.attempts]
-    ordering = [run for run in renewal.runs if any(run.from_s <= at_s <= run.to_s for at_s in times_s)]
     troubled = [run for run in renewal.of_clients if run.has_failed or run.blocker]
-    return next(iter([*ordering, *troubled, *renewal.of_clients]), None)
+    return next(iter([*renewal.ordering_runs, *troubled, *renewal.of_clients]), None)
 
 
 def _log(renewal: Renewal, culprit: JobRun | None) -> str:
@@ -223,8 +309,11 @@ def _stale_copies(renewal: Renewal, host: str) -> list[str]:
 
 
 def _places_of_client(renewal: Renewal, origins: Sequence[Origin]) -> list[str]:
-    """Return the user's step, and the first task that has called a client of ACME."""
-    calls = [one for one in origins if one.host in renewal.certificate.paths and one.verb == "called"]
+    """Return the user's step, and the task that has ordered this certificate, or else one that may have."""
+    certificate = renewal.certificate
+    calls = [one for one in origins if one.verb == "ordered" and one.name in certificate.names]
+    calls.sort(key=lambda one: (one.name != certificate.names[0], one.host not in certificate.paths))
+    calls += [one for one in origins if one.host in certificate.paths and one.verb == "called"]
     return [*(renewal.step.where if renewal.step else ()), *map(origin_line, calls[:1])]
 
 

@@ -32,6 +32,7 @@ class Job(BaseModel):
     title: Text = ""
     schedule: Text = ""
     blocker: Text = ""
+    flaw: Text = ""
     is_own: bool = False
     mentions_acme: bool = False
 
@@ -43,17 +44,18 @@ class Jobs(BaseModel):
 
 
 class JobState(BaseModel):
-    """How far a job has got. One that has ended has a `status`, a `blocker` or an `obstacle`."""
+    """How far a job has got, with the fields of `module_utils/jobs/job.py`."""
 
     has_ended: bool
     status: int | None = None
     output: Annotated[str, Field(max_length=2**15)] = ""
     blocker: Text = ""
-    """Why the system does not start it."""
     obstacle: Text = ""
-    """Why it cannot be judged."""
+    is_skipped: bool = False
+    hidden: Text = ""
+    missing: Text = ""
     mistake: Text = ""
-    """A known cause of its failure, which a pipe may keep from its status."""
+    flaw: Text = ""
 
 
 class JobRun(JobState):
@@ -67,7 +69,7 @@ class JobRun(JobState):
     @property
     def has_failed(self) -> bool:
         """Whether it has run, and has not succeeded."""
-        return bool(self.status or self.mistake)
+        return bool(self.status or self.hidden)
 
     @property
     def error_line(self) -> str:

@@ -1,0 +1,169 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Find in the steps of a job what its status hides, and what its status overstates. Pure.
+
+A status that reaches a program or a script is that one's to handle. Three failures reach nobody, or are never
+meant: a command that is not found, an early part of a pipe, and a child in the background.
+"""
+
+from __future__ import annotations
+
+import re
+import signal
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple, Optional
+
+from . import intentions
+from .steps import Step
+
+NOT_STARTED = (126, 127)
+"""The statuses of a shell, and of programs such as `nice`, for a command that they cannot run."""
+CRASHES = (signal.SIGSEGV, signal.SIGBUS, signal.SIGILL, signal.SIGFPE, signal.SIGABRT)
+_NOT_FOUND_BY_DASH = re.compile(r"(?m)^.*?: \d+: (?:eval: )?([^:\n]+): (?:not found|Permission denied)$")
+_NOT_STARTED = re.compile(r"""[:'\u2018] ?([^\s:'\u2018\u2019]+)['\u2019]?: [^:]+$""")
+_TROUBLE = re.compile(r"(?i)error|fail|fatal|cannot|could not|unable")
+
+
+class Failure(NamedTuple):
+    """A failure inside a job."""
+
+    clause: str
+    message: str
+    """Empty only if the process was not heard to its end."""
+    missing: str = ""
+    """The command that could not be started."""
+
+
+def hidden_failures(root: Step) -> Iterator[Failure]:
+    """Yield the failures below a step that nothing has handled."""
+    for step in root.walk():
+        yield from _missing_commands(step)
+        if step.name == "logrotate" and step.status == 0:
+            yield from _skipped_rotations(step)
+        for place, child in enumerate(step.children):
+            if not _has_failed_by_itself(child) or intentions.waives(step.source or "", child.program):
+                continue
+            if readers := _readers(child, step.children[place + 1 :]):
+                if _is_lost_in_pipe(step, child, readers):
+                    yield from _with_message(child, "in a pipe")
+            elif child.is_in_background and not intentions.sees_into_background(step.source or ""):
+                yield from _with_message(child, "in the background", counts_output=True)
+
+
+def message_of(step: Step) -> str:
+    """Return the message that best explains why a step has failed: that of its last command, or its own."""
+    if step.status and -step.status in CRASHES and not step.message:
+        return f"{step.program} was killed by {signal.Signals(-step.status).name}"
+    if step.status in NOT_STARTED and step.silenced and not step.errors:
+        return step.silenced.strip()
+    failed = [child for child in reversed(step.children) if child.status]
+    of_children = next(filter(None, map(message_of, failed)), "")
+    has_last_failed = bool(failed) and failed[0] is step.children[-1]
+    return (of_children or step.message) if has_last_failed else (step.message or of_children)
+
+
+def was_told_no(step: Step) -> bool:
+    """Return whether a step has failed only because a silent test before `&&` has said no."""
+    while step.status:
+        last = step.children[-1] if step.children and step.children[-1].status else None
+        if last is None:  # a test that is built into the shell, if any
+            is_quiet_no = step.status == 1 and not step.errors
+            return is_quiet_no and intentions.ends_with_own_test(step.source or "")
+        is_condition = last.is_command and intentions.is_condition(step.source or "", last.program)
+        if is_condition and _is_silent_test(step, last):
+            return True
+        step = last
+    return False
+
+
+def _is_silent_test(shell: Step, test: Step) -> bool:
+    """A test changes nothing, and prints at most its answer, such as `inactive`."""
+    steps = list(test.walk())
+    answer = "".join(step.printed for step in steps).strip()
+    feeders = [one for one in shell.children if test.input_pipe and one.output_pipe == test.input_pipe]
+    has_broken_input = any(
+        _has_failed_by_itself(one) and message_of(one) and not one.is_silenced for one in feeders
+    )
+    has_acted = any(step.message or step.has_stored or step.is_unheard for step in steps)
+    is_answer = "\n" not in answer and not _TROUBLE.search(answer)
+    return 0 < (test.status or 0) < min(NOT_STARTED) and is_answer and not (has_acted or has_broken_input)
+
+
+def _has_failed_by_itself(step: Step) -> bool:
+    """One that was told to end, or whose reader has had enough, has not."""
+    if not step.status or any(one.has_lost_reader for one in step.walk()):
+        return False
+    ending_signal = -step.status if step.status < 0 else step.status - 128
+    return ending_signal not in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP, signal.SIGKILL)
+
+
+def _with_message(step: Step, place: str, counts_output: bool = False) -> Iterator[Failure]:
+    message = message_of(step)
+    if counts_output and not message:
+        message = "".join(one.printed for one in step.walk() if one.status).strip()
+    if message or any(one.is_unheard for one in step.walk()):
+        yield Failure(f"{step.program} fails {place}, where nothing sees its status {step.status}", message)
+
+
+def _is_lost_in_pipe(shell: Step, part: Step, readers: Sequence[Step]) -> bool:
+    has_pipe_failed = readers[-1].status != 0
+    if has_pipe_failed or intentions.sees_into_pipes(shell.source or ""):
+        return False
+    if not part.is_silenced:
+        return True
+    # `ls *.old 2>/dev/null | xargs -r rm` expects its error, but an empty dump in a file is never meant.
+    has_delivered = any(step.printed for step in part.walk())
+    return not has_delivered and any(step.has_stored for reader in readers for step in reader.walk())
+
+
+def _readers(part: Step, later: Sequence[Step]) -> list[Step]:
+    """Return the further parts of a pipe."""
+    readers = []
+    for step in later:
+        if not part.output_pipe or step.input_pipe != part.output_pipe:
+            break
+        readers.append(step)
+        part = step
+    return readers
+
+
+def _missing_commands(step: Step) -> Iterator[Failure]:
+    """dash reports a missing command itself. Other shells do so in a child, and `nice` in its place."""
+    errors = step.silenced + step.errors
+    lines = {match[1]: match[0] for match in _NOT_FOUND_BY_DASH.finditer(errors) if step.is_shell}
+    if not lines and step.status in NOT_STARTED and not step.children:
+        last_line = errors.strip().rpartition("\n")[2]
+        named = _NOT_STARTED.search(last_line)
+        lines = {named[1] if named else step.name: last_line} if last_line else {}
+    if not lines or _is_seen_by_a_program(step):
+        return
+    for command, line in lines.items():
+        name = command.rpartition("/")[2]
+        shells = [one for one in _up_to_script(step) if one.source is not None]
+        source = (shells[0].source or "") if shells else ""
+        is_silenced = line in step.silenced or any(one.is_silenced for one in _up_to_script(step))
+        is_probe = is_silenced and not intentions.ignores_result(source, name)
+        if not (is_probe or intentions.waives(source, name)):
+            yield Failure(f"the command {command} cannot be started", line, command)
+
+
+def _up_to_script(step: Step) -> Iterator[Step]:
+    """Yield a step and its ancestors, as far as the first that is a shell."""
+    current: Optional[Step] = step
+    while current:
+        yield current
+        current = None if current.is_shell else current.parent
+
+
+def _is_seen_by_a_program(step: Step) -> bool:
+    """Return whether a status has reached systemd, or a program that is no shell and has coped."""
+    current: Optional[Step] = step
+    while current and current.status:
+        current = current.parent
+    return current is None or not current.is_shell
+
+
+def _skipped_rotations(logrotate: Step) -> Iterator[Failure]:
+    """logrotate ends with status 0 after it has ignored a file, as one that its group may write."""
+    if errors := re.findall(r"(?m)^error: Ignoring .*", logrotate.errors):
+        yield Failure("logrotate ignores a file, so its logs are never rotated", "\n".join(errors))

@@ -1,0 +1,50 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The grid on a site whose programs run under supervisor, beside a unit's main one, and as a user's."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.grid.grid_results import CellState
+from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagnosis import Topic
+from ansible_collections.foundation.testbed.tests.support.supervised_site import ADDRESS, SITE, write_site
+from judging import last_campaign
+from own_project import call, cluster
+
+pytestmark = [pytest.mark.lab, pytest.mark.slow, pytest.mark.timeout(2400)]
+CELLS = "web/web.supervisor crashed; web/redis-server stopped; web rebooted"
+FURTHER_CELLS = (
+    "web/worker.supervisor stopped; web/feed.app.user crashed; web/feed.app.user stopped; "
+    "web/supervisor crashed"
+)
+
+
+def grid(folder, has_mistakes, only, status):
+    write_site(folder, has_mistakes)
+    call(folder, "new", "site", "-i", "hosts", "--playbook", "site.yml", "--load", f"http://{ADDRESS}:8000/")
+    with cluster(folder, "site"):
+        call(folder, "grid", "--only", only, "--labs", "1", status=status, timeout_s=1800)
+    return last_campaign(folder)
+
+
+def place_of(task):
+    return f"site.yml:{SITE[: SITE.index(task)].count(chr(10)) + 1}"
+
+
+def assert_names_each_mistake(summary):
+    diagnoses = [finding.diagnosis for finding in summary.findings]
+    assert {(one.topic, one.where[0].split()[0]) for one in diagnoses} == {
+        (Topic.NOT_RESTARTED, place_of("web.conf.j2")),
+        (Topic.START_RETRIES, place_of("worker.conf.j2")),
+        (Topic.RUN_FOLDER, place_of("path: /run/mailer")),
+    }
+    assert any("/run/mailer/pid" in one.log for one in diagnoses)
+
+
+def test_each_mistake_is_shown_with_its_task(tmp_path):
+    assert_names_each_mistake(grid(tmp_path, True, CELLS, 10))
+
+
+def test_the_corrected_site_passes_although_supervisor_comes_back_only_after_50_s(tmp_path):
+    summary = grid(tmp_path, False, f"{CELLS}; {FURTHER_CELLS}", 0)
+    assert sum(cell.state == CellState.PASSED for cell in summary.grid.cells) >= 7
