@@ -1,7 +1,7 @@
 ---
 # Merge requests get smoke.yml and `make test`; a schedule gets the whole pipeline, a seventh of the slow tests and a search.
 # docs/reference/pipeline.md states what has been tried.
-image: debian:12
+image: python:3.15-bookworm
 
 default:
   before_script:

@@ -13,8 +13,6 @@ FILES ?= tests/integration
 SINCE ?= HEAD
 BENCH ?=
 ARGS ?=
-PYTHON ?= python3
-CORE ?= 2.19
 VENV := .venv
 
 export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
@@ -39,7 +37,7 @@ EXPLAIN_STATUS = { status=$$?; case $$status in \
   11) echo 'The search ended with the verdict unknown. make reports that as "Error 11".';; \
   esac; exit $$status; }
 
-.PHONY: help grid demo search shop gallery scenarios run contracts heal destroy purge test test-all test-labs test-changed covering pipeline unit unit-all browser nodes slow labs machines hosts molecule molecule-all lint lint-quick versions docs bench bench-faults bench-scale bench-search bench-bugs link-backends setup-run setup-shop setup-vm setup-dev
+.PHONY: help grid demo search shop gallery scenarios run contracts heal destroy purge test test-all test-labs test-changed covering pipeline unit unit-all browser nodes slow labs machines hosts molecule molecule-all lint lint-quick docs bench bench-faults bench-scale bench-search bench-bugs link-backends setup-run setup-shop setup-vm setup-dev
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -146,13 +144,6 @@ lint-quick: setup-dev ## ruff, mypy, ansible-lint (production)
 	ruff format --check .
 	MYPYPATH=.collections mypy
 	bin/lint-ansible --offline
-
-versions: ## Syntax and unit tests with PYTHON=python3.14 CORE=2.22; then try make demo VENV=.cache/venv
-	$(PYTHON) -m venv --clear .cache/venv
-	cat requirements/{run,clients,dev}.txt | grep -Ev '^(-r|ansible-core)' > .cache/venv/requirements.txt
-	.cache/venv/bin/pip install -qq --no-compile 'ansible-core==$(CORE).*' -r .cache/venv/requirements.txt
-	.cache/venv/bin/ansible-playbook -i $(INVENTORY) --syntax-check playbooks/*.yml
-	$(MAKE) unit-all VENV=.cache/venv
 
 docs: setup-dev ## Regenerate schemas/ and the generated parts of docs/, and build the manual's site
 	PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.catalogue

@@ -18,11 +18,17 @@ inputs:
 runs:
   using: composite
   steps:
+    - id: python
+      uses: actions/setup-python@v6
+      with:
+        python-version: "3.15"
+        update-environment: false # the job's other steps keep their Python
     - id: install
       name: Check the inputs, and install the testbed
       shell: bash
       run: exec /usr/bin/python3 "$GITHUB_ACTION_PATH/bin/github_action.py" install
       env:
+        PYTHON: ${{ steps.python.outputs.python-path }}
         TESTBED_INPUTS: ${{ toJSON(inputs) }}
     - name: Create the lab, and run the commands
       shell: bash

@@ -1,5 +1,5 @@
 ---
-# Collections that this one needs beside ansible.builtin, which is part of ansible-core 2.19.14, and itself.
+# Collections that this one needs beside ansible.builtin, which is part of ansible-core 2.22, and itself.
 #
 # The PyPI package `ansible`, pinned to 12.3.0 in requirements/vm.txt, brings them: `bin/setup vm` supplies them without any
 # access to Galaxy. Pins of Python packages are in requirements/.

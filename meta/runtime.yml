@@ -1,6 +1,6 @@
 ---
 # Written by `make docs`.
-requires_ansible: '>=2.19.0'
+requires_ansible: '>=2.22.0'
 action_groups:
   testbed:
     - action

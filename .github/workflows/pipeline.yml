@@ -12,7 +12,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ github.event_name == 'pull_request' && 10 || 180 }}
     container:
-      image: debian:12
+      image: python:3.15-bookworm
       # Nodes need the machine's control groups and loop devices, and disks that do not lie on an overlay.
       options: >-
         --privileged --cgroupns=host --volume /dev:/dev

@@ -14,7 +14,7 @@ jobs:
       matrix:
         shard: [1, 2, 3, 4]
     container:
-      image: debian:12
+      image: python:3.15-bookworm
       options: >-
         --privileged --cgroupns=host --volume /dev:/dev
         --volume /var/lib/foundation-testbed:/var/lib/foundation-testbed
@@ -41,6 +41,7 @@ jobs:
         with:
           pattern: shard-*
           path: shards
+      - uses: actions/setup-python@v6 # reads .python-version
       - name: Merge the shards
         run: python3 -m venv .venv && .venv/bin/pip install -q . && .venv/bin/testbed merge shards
       - uses: actions/upload-artifact@v5

@@ -10,6 +10,7 @@ from ..plugin_utils.ansible_adapter.connections import connected
 from ..plugin_utils.ansible_adapter.main_process import ansible_user
 from ..plugin_utils.ansible_adapter.step import Step
 from ..plugin_utils.engine.life import carry_out
+lazy from ..plugin_utils.ansible_adapter.conclude import conclude_run
 
 
 class ActionModule(Step):
@@ -21,7 +22,5 @@ class ActionModule(Step):
             if not carry_out(run, hosts, ansible_user()):
                 return {"as_planned": False, "to_deploy": run.state.to_deploy}
         if run.state.refused:
-            from ..plugin_utils.ansible_adapter.conclude import conclude_run  # slow import, only needed here
-
             return conclude_run(run.folder, Display().display)
         return {"changed": True, "as_planned": not run.state.ends_early}

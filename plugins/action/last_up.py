@@ -53,5 +53,5 @@ def _inputs(variables: Mapping[str, Any], systems: list[str]) -> str:
 def _text(variables: Mapping[str, Any], name: str) -> str:
     try:
         return json.dumps(variables[name], default=str)
-    except (AnsibleError, TypeError):  # such as a template that needs a role's defaults
+    except AnsibleError, TypeError:  # such as a template that needs a role's defaults
         return ""

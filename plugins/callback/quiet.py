@@ -177,13 +177,14 @@ def is_asking():
     try:
         _input, _output, _control, local_flags, *_rest = termios.tcgetattr(0)
         return os.tcgetpgrp(0) == os.getpgrp() and not local_flags & termios.ICANON
-    except (OSError, termios.error):
+    except OSError, termios.error:
         return False
 
 
 def error_of(values):
     """Return the message of a failed task, or of its first failed item, with the command's error output."""
     items = values.get("results") if isinstance(values.get("results"), list) else []
-    failed = next((item for item in items if isinstance(item, dict) and item.get("failed")), values)
+    # A callback gets no `failed`, but each failure has an `exception`.
+    failed = next((item for item in items if isinstance(item, dict) and "exception" in item), values)
     parts = (str(failed.get(key) or "").strip()[:4000] for key in ("msg", "stderr"))
     return "\n".join(filter(None, parts)) or "it failed"

@@ -64,7 +64,6 @@ options:
     type: path
     required: true
 requirements:
-  - backports.zstd, before Python 3.14
   - bokeh
   - numpy
 seealso:

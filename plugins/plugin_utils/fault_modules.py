@@ -79,7 +79,7 @@ def runtime() -> str:
         },
     }
     content = {
-        "requires_ansible": ">=2.19.0",
+        "requires_ansible": ">=2.22.0",
         # with this group, module_defaults can set testbed_id once for all modules
         "action_groups": {"testbed": [name for name, text in modules.items() if _takes_testbed_id(text)]},
         "plugin_routing": {"modules": dict(sorted(actions.items()))},

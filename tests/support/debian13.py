@@ -20,7 +20,9 @@ from cloud_image import run
 
 ROOT = Path(__file__).resolve().parents[2]
 CACHE = Path("/var/cache/foundation-testbed-debian13")
-SUITE, PYTHON = "trixie", "3.13"
+SUITE = "trixie"
+PYTHON = "/opt/python/bin/python3"
+"""A copy of this machine's Python, as Debian's own is too old for the testbed."""
 PROJECT, VENV = "/root/testbed", "/root/venv"
 WHEELS = "/opt/wheels"
 """The packages that pip would download."""
@@ -36,7 +38,6 @@ PACKAGES = (
     "nftables",
     "openssh-server",
     "python3-apt",
-    "python3-venv",
     "sudo",
     "systemd-sysv",
     "udev",
@@ -147,12 +148,13 @@ def _bootstrap(root: Path, packages: list[str]) -> None:
 
 
 def _install_python_packages(root: Path) -> None:
-    """Download the pinned packages with this machine's pip, and install them for the host's own Python."""
+    """Download the pinned packages with this machine's pip, and install them for a copy of its Python."""
+    shutil.copytree(sys.base_prefix, root / Path(PYTHON).parents[1].relative_to("/"), symlinks=True)
     wheels = root / WHEELS.lstrip("/")
     run(
         *(sys.executable, "-m", "pip", "download", "-qq", f"--dest={wheels}", "--only-binary=:all:"),
-        *(f"--python-version={PYTHON}", "-r", "run.txt", "-c", "constraints.txt"),
+        *("-r", "run.txt", "-c", "constraints.txt"),
         cwd=ROOT / "requirements",
     )
     (root / PROJECT.lstrip("/")).mkdir()
-    inside(root, f"python3 -m venv {VENV}; {VENV}/bin/pip install -qq --no-index {WHEELS}/*")
+    inside(root, f"{PYTHON} -m venv {VENV}; {VENV}/bin/pip install -qq --no-index {WHEELS}/*")

@@ -148,7 +148,7 @@ class CampaignAction(ControllerAction):
             with lock, share, Labs(open_lab, scenario, self.room, self.live.say, self.live.show) as labs:
                 yield labs
             self.live.clear()
-        except (InputError, LabUnusable, CampaignIsRunning):
+        except InputError, LabUnusable, CampaignIsRunning:
             if {path.name for path in folder.iterdir()} <= {RUNNING}:
                 shutil.rmtree(folder)
             raise

@@ -27,6 +27,8 @@ from ..users_ansible.secret_sources import (
     without_comments,
 )
 from .url_values import own_variable_files, own_vault_passwords
+lazy from ..twin.inputs import stored
+lazy from ..twin.secrets import site_secrets
 
 
 @dataclass(frozen=True, eq=False)
@@ -53,12 +55,8 @@ class ClusterSecrets:
         yield from marked_secrets("\n".join(context.CLIARGS.get("extra_vars") or ()))
         for system in self.systems:
             yield from container_secrets(system.containers) if system.containers else ()
-        if self.twin and self.lab and self._stamp():
-            from ..twin.inputs import stored  # slow imports, only for a twin
-            from ..twin.secrets import site_secrets
-
-            if inputs := stored(self.lab.secrets):
-                yield from site_secrets(self.twin, inputs)
+        if self.twin and self.lab and self._stamp() and (inputs := stored(self.lab.secrets)):
+            yield from site_secrets(self.twin, inputs)
 
     def _stamp(self) -> int:
         """Return when a twin has last read its inventory and unlocked its vault; 0 if it has not."""

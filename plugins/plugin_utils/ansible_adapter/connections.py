@@ -12,6 +12,7 @@ from functools import cache, partial
 from typing import Any
 
 from ansible import constants
+from ansible import context as command_line
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.playbook.play_context import PlayContext
 from ansible.plugins.action import ActionBase
@@ -37,6 +38,8 @@ from .node_command import prepared_sudo, terminal_choices
 from .provider import InventoryProvider
 from .provider_faults import lab_of
 from .task_host import TaskHost
+lazy from ..campaign.grid.rehearsals.rehearsing import rehearse
+lazy from ..twin.standing_in import standing_in_of
 
 SERVE = f"{GREET}; exec {PYTHON} {AGENT} serve"
 OPEN_FILES = 8192
@@ -82,9 +85,6 @@ def _deployed_map(variables: Mapping[str, Any]) -> SiteMap | None:
 
 
 def _rehearse(variables: Mapping[str, Any], rehearsing: Rehearsing) -> None:
-    from ..campaign.grid.rehearsals.rehearsing import rehearse  # slow imports, only needed here
-    from ..twin.standing_in import standing_in_of
-
     paths = lab_of(variables["testbed_id"], variables)
     rehearse(rehearsing, standing_in_of(loaded_cluster().require_twin(variables), paths, variables))
 
@@ -172,5 +172,8 @@ def _play_context(action: Any, name: str, variables: Mapping[str, Any]) -> Any:
     context = PlayContext(passwords=passwords).set_task_and_variable_override(
         action._task, own, action._templar
     )
+    # The task's own connection is that of the controller, on which it runs.
+    usual_connection = command_line.CLIARGS.get("connection", constants.DEFAULT_TRANSPORT)
+    context.connection = own.get("ansible_connection") or usual_connection
     context.remote_addr = context.remote_addr or name
     return context

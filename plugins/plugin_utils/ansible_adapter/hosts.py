@@ -18,7 +18,7 @@ def hosts_to(folder: Path, step: str) -> list[str]:
     try:
         run_folder.require_known_formats(folder)
         plan, state, missing = run.plan, run.state, uncollected(run)
-    except (InputError, OSError, ValueError):
+    except InputError, OSError, ValueError:
         return []
     configured = plan.members if plan.role_variables else []
     return {

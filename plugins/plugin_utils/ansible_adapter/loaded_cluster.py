@@ -31,6 +31,7 @@ from ..system.filled_loads import UrlValues, fill_loads, optional_url_variables,
 from ..system.sent_load import values_for_sender
 from ..system.system_model import System
 from .url_values import values_of_hosts
+lazy from .twin_url_values import is_up, values_of_twin
 
 if TYPE_CHECKING:  # slow import, only for a twin
     from ..twin.deployed_units import Comparison
@@ -75,11 +76,8 @@ class LoadedCluster:
         loads = hostvars[host].get(URL_LOADS)
         if not loads:
             return {}
-        if self.twin:
-            from .twin_url_values import is_up  # slow import, only for a twin
-
-            if not is_up(self.twin, hostvars):
-                return {}
+        if self.twin and not is_up(self.twin, hostvars):
+            return {}
         values: dict[str, str] = {}
         # `view` reports a mistake before any load is sent. It must not keep a host from being healed.
         with contextlib.suppress(InputError):
@@ -95,8 +93,6 @@ class LoadedCluster:
         if not names:
             return None
         if self.twin:
-            from .twin_url_values import values_of_twin  # slow import, only for a twin
-
             return values_of_twin(names, optional_url_variables(self.systems.values()), self.twin, hostvars)
         if self.attached:
             return self.attached.url_values

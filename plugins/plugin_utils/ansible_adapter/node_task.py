@@ -63,5 +63,5 @@ def _answer(done: dict[str, Any], module: str) -> dict[str, Any] | None:
             json.loads(done["stdout"]),
             RETURNED[module] if module in RETURNED else documentation(module, "RETURN"),
         )
-    except (ValueError, TypeError, RecursionError):
+    except ValueError, TypeError, RecursionError:
         return None

@@ -22,6 +22,7 @@ from ..twin.running import short_unit
 from .campaign_action import CampaignAction
 from .loaded_cluster import loaded_cluster
 from .provider_faults import lab_of
+lazy from ..campaign import publish
 
 RESET_IS_DUE = "The twin was not reset at the end. The next `testbed up`, `run` or `grid` does that first."
 
@@ -59,8 +60,6 @@ class SearchingAction(CampaignAction):
             summary.failed_units = {}
             for failure in (failure for row in self.failed_rows(space) for failure in row.failures):
                 summary.failed_units.setdefault(failure.host, []).append(short_unit(failure.unit))
-        from ..campaign import publish  # a large import would slow down every fork
-
         if self.cluster.restores and wear.is_reset_due(lab_of(self.cluster.testbed_id, self.variables)):
             self.live.say(RESET_IS_DUE)
         publish.report_episodes(folder, summary, self.user.interrupted, self.live.show)

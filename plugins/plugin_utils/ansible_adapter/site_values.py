@@ -14,6 +14,7 @@ from ..inputs.validation import InputError
 from ..system.client_values import SITE_VALUES, hide_client_values, missing_names, require_client_values
 from ..system.passwords import VARIABLE
 from .loaded_cluster import loaded_cluster
+lazy from ..twin.site_values import forget_outdated, look_up_values
 
 
 def provide_values(task_vars: Mapping[str, Any], only_checks: bool = False) -> None:
@@ -37,8 +38,6 @@ def hide_secrets(task_vars: Mapping[str, Any]) -> None:
 
 
 def _refresh(path: Path, twin: TwinLab, task_vars: Mapping[str, Any]) -> None:
-    from ..twin.site_values import forget_outdated, look_up_values  # slow import, only for a twin
-
     forget_outdated(path, twin)
     names = [name for name in missing_names(task_vars) if VARIABLE.fullmatch(name)]
     if names and not path.parent.exists():

@@ -19,7 +19,7 @@ def ask_password(question: str) -> str:
     """Return what the user types; raises InputError if there is no terminal or no answer."""
     try:
         answer = Display().prompt_until(question, private=True, seconds=ANSWER_S)
-    except (AnsiblePromptNoninteractive, AnsiblePromptInterrupt):
+    except AnsiblePromptNoninteractive, AnsiblePromptInterrupt:
         answer = b""
     if not answer:
         raise InputError(

@@ -75,7 +75,7 @@ class LabProcess:
         """Wait for the result of the call; raises LabUnusable or LabCrashed."""
         try:
             result = self._receive()
-        except (EOFError, OSError):
+        except EOFError, OSError:
             raise LabCrashed("The lab's process was killed.") from None
         self._deadline_s = math.inf
         if isinstance(result, Exception):

@@ -38,6 +38,6 @@ def _with_original(hidden: Any, original: Any, place: tuple[int | str, ...]) -> 
         return original
     try:
         hidden[place[0]] = _with_original(hidden[place[0]], original[place[0]], place[1:])
-    except (LookupError, TypeError):
+    except LookupError, TypeError:
         return original
     return hidden

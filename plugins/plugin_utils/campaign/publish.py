@@ -78,7 +78,7 @@ def _rows_of(finding: Certificate, records: Path) -> FoundRows | None:
         return None
     try:
         found = found_rows(Results.read(records), Plan.read(records)).get(finding.failure.name)
-    except (InputError, OSError, ValueError, RecursionError):  # the finding still has them as one line
+    except InputError, OSError, ValueError, RecursionError:  # the finding still has them as one line
         return None
     return found.first() if found else None
 

@@ -11,7 +11,6 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Iterator
 from pathlib import Path
-from typing import TypeVar
 
 from pydantic import ValidationError
 
@@ -30,8 +29,6 @@ from .stored_episode import StoredEpisode
 from .summary import NAME, RECORDS, Certificate, Inherited, Summary, slug
 from .summary_file import read_summary
 
-OwnSummary = TypeVar("OwnSummary", bound=Summary)
-
 
 def campaigns_of(runs_dir: Path, scenario: str, command: str = "*") -> Iterator[tuple[Path, Summary]]:
     """Yield the stored campaigns of a scenario, the newest first; raises InputError."""
@@ -41,7 +38,7 @@ def campaigns_of(runs_dir: Path, scenario: str, command: str = "*") -> Iterator[
             yield path.parent, earlier
 
 
-def find_earlier(
+def find_earlier[OwnSummary: Summary](
     runs_dir: Path, scenario: str, shard: tuple[int, int], model: type[OwnSummary]
 ) -> tuple[Path, OwnSummary]:
     """Return the newest grid or search of a scenario and a shard; raises InputError."""
@@ -72,7 +69,7 @@ def resumed(
     return summary
 
 
-def continued(fresh: OwnSummary, earlier: OwnSummary, episodes: int) -> OwnSummary:
+def continued[OwnSummary: Summary](fresh: OwnSummary, earlier: OwnSummary, episodes: int) -> OwnSummary:
     """Return the summary with which a campaign of so many episodes goes on. Pure; raises InputError."""
     is_own = earlier.version == fresh.version
     # The checksum of a system covers parts of the testbed, so it differs between releases.
@@ -101,7 +98,7 @@ def restore(campaign: Campaign, inherited: Inherited, folder: Path) -> list[Stor
     for episode in stored[inherited.episodes :]:
         try:
             campaign.record(episode.episode(campaign.space))
-        except (LookupError, ValidationError):
+        except LookupError, ValidationError:
             problem = f"episode {episode.number} does not fit this search; search again without --resume"
             raise InputError([f"{folder / journal.EPISODES}: {problem}"]) from None
     return stored

@@ -9,7 +9,6 @@ import time
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Sequence
 from pathlib import Path
-from typing import Generic, TypeVar
 
 from ...module_utils.mistake import Mistake
 from ..inputs.full_disk import require_room
@@ -34,10 +33,9 @@ PLANT_FIRST = 2
 PLANT_EVERY = 25
 HOPELESS = 20
 """A campaign ends early if it has nothing but inconclusive episodes after so many."""
-OwnCampaign = TypeVar("OwnCampaign", bound=Campaign)
 
 
-class Runner(ABC, Generic[OwnCampaign]):
+class Runner[OwnCampaign: Campaign](ABC):
     """Hands the episodes of a campaign to the labs, and keeps its journal and its summary up to date.
 
     The campaign continues after the episodes in its folder, if there are any. The summary is written after

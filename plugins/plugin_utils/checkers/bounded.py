@@ -19,9 +19,7 @@ import signal
 import time
 from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
-from typing import Any, NoReturn, TypeVar
-
-T = TypeVar("T")
+from typing import Any, NoReturn
 
 _CHUNK = 1 << 16
 # On a busy machine, a child may take this many times as long as its limit of CPU time.
@@ -32,7 +30,7 @@ class BoundsError(Exception):
     """The function returned no value within its limits; the text gives the reason."""
 
 
-def run_bounded(
+def run_bounded[T](
     function: Callable[[], Iterable[T]],
     *,
     max_seconds: float,
@@ -130,7 +128,7 @@ def _end(child: int) -> int:
     try:
         os.kill(child, signal.SIGKILL)
         return os.waitpid(child, 0)[1]
-    except (ProcessLookupError, ChildProcessError):
+    except ProcessLookupError, ChildProcessError:
         return 0
 
 

@@ -29,7 +29,7 @@ NOTHING_LIMITED = "no limits with provider baremetal; set them in the systems' u
 def _address(value: object) -> str:
     try:
         address = netaddr.IPAddress(value if isinstance(value, str) else "")
-    except (netaddr.AddrFormatError, ValueError):
+    except netaddr.AddrFormatError, ValueError:
         address = None
     if address is None or address.version != 4 or str(address) != value or not _is_host(address):
         raise Mistake(given=quoted(value), allowed="the IPv4 address of a host, such as 192.0.2.11")

@@ -47,7 +47,7 @@ def is_foreign(path: Path) -> bool:
     """Return whether a file with the name of a description is for another plugin, or lists groups."""
     try:
         data = yaml.load(path.read_bytes(), yaml.BaseLoader)  # accepts Ansible's tags
-    except (OSError, yaml.YAMLError, RecursionError):
+    except OSError, yaml.YAMLError, RecursionError:
         return False
     if not isinstance(data, dict) or "testbed_id" in data:
         return False

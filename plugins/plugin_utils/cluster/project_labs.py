@@ -101,7 +101,7 @@ def project_of_unrecorded(lab: LabPaths) -> str | None:
     try:
         inputs = json.loads((lab.secrets / INPUTS).read_bytes())
         sources = [Path(source) for source in inputs["inventory"]["record"]["parsed_sources"] if source]
-    except (KeyError, OSError, TypeError, ValueError):
+    except KeyError, OSError, TypeError, ValueError:
         return None
     folders = (folder for source in sources if os.access(source, os.F_OK) for folder in source.parents)
     return next((str(folder.resolve()) for folder in folders if is_project(folder)), None)

@@ -18,7 +18,7 @@ from ..inputs.forms import TEXT, allows
 def _subnet(value: object) -> netaddr.IPNetwork:
     try:
         network = netaddr.IPNetwork(value if isinstance(value, str) else "")
-    except (netaddr.AddrFormatError, ValueError):
+    except netaddr.AddrFormatError, ValueError:
         raise Mistake(given=quoted(value), allowed="an IPv4 network such as 10.77.0.0/24") from None
     if network.version != 4 or network.ip != network.network:
         example = network.cidr if network.version == 4 else "10.77.0.0/24"

@@ -225,5 +225,5 @@ def _address(name: str, variables: Mapping[str, Any]) -> str:
     given = str(next(filter(None, map(variables.get, keys)), name))
     try:
         return socket.gethostbyname(given)
-    except (OSError, UnicodeError):
+    except OSError, UnicodeError:
         return given

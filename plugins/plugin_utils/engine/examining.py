@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Mapping, Sequence
-from typing import TypeVar
 
 from pydantic import BaseModel, ValidationError
 
@@ -18,7 +17,6 @@ from .hosts import Host, Hosts
 from .run import Run
 
 ANSWER_S = 30.0
-Facts = TypeVar("Facts", bound=BaseModel)
 
 
 def ask_for_facts(
@@ -55,7 +53,7 @@ def ask_for_boot_facts(run: Run, hosts: Hosts) -> dict[str, BootFacts]:
     return _valid_facts(hosts.each(ask, run, logs.nodes), BootFacts)
 
 
-def _valid_facts(answers: Mapping[str, Answer], model: type[Facts]) -> dict[str, Facts]:
+def _valid_facts[Facts: BaseModel](answers: Mapping[str, Answer], model: type[Facts]) -> dict[str, Facts]:
     facts = {}
     for name, answer in answers.items():
         with contextlib.suppress(ValidationError):

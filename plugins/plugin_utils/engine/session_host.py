@@ -143,7 +143,7 @@ class SessionHost(Host):
                 try:
                     if not file.write(base64.b64decode(answer["piece"])):
                         return
-                except (KeyError, TypeError, ValueError):
+                except KeyError, TypeError, ValueError:
                     raise OSError(problem_of(answer) or "it sent no archive") from None
         raise OSError(f"they are larger than {MOST_BYTES // 2**30} GiB")
 

@@ -52,7 +52,7 @@ def _may_be_cut(line: str, match: re.Match[str] | None, sent: dict[str, str]) ->
     reader = Reader(text)
     try:
         next(reader.items())
-    except (ValueError, StopIteration):
+    except ValueError, StopIteration:
         return process.isdigit()
     is_closed = reader.at < len(text) or text.endswith(("]", "}", ")", '"')) or text == "nil"
     return kind.lower() == "ok" and not is_closed and text != sent.get(process)

@@ -9,20 +9,15 @@ import gzip
 import lzma
 import os
 import re
-import sys
 import zlib
 from collections.abc import Callable
+from compression import zstd
 from pathlib import Path
 from typing import Any
 
 from ...module_utils.words import listed, size
 from ..inputs.text import decode
 from ..records.history import HistoryError
-
-if sys.version_info >= (3, 14):
-    from compression import zstd
-else:
-    from backports import zstd
 
 MAX_BYTES = 1 << 30
 NAMES = ("history.edn", "history.jsonl", "history.json", "history.txt", "jepsen.log")

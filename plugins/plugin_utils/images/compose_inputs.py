@@ -57,7 +57,7 @@ class Inputs:
         """Return the YAML documents of a file, with all values as strings, and no tags such as !override."""
         try:
             return list(yaml.load_all(self._read(path), yaml.BaseLoader))
-        except (yaml.YAMLError, RecursionError):
+        except yaml.YAMLError, RecursionError:
             self.unchecked.add(os.path.relpath(path))
             return []
 

@@ -58,7 +58,7 @@ def _size(path: Path) -> int:
 def _manifest(path: Path) -> _Manifest:
     try:
         return _Manifest.model_validate(json.loads(read_small(path), object_pairs_hook=_as_go_reads))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise ValueError(f"{path.name} is not a valid index or manifest") from None
 
 

@@ -13,20 +13,15 @@ import contextlib
 import gzip
 import lzma
 import re
-import sys
 import tarfile
 import zlib
 from collections.abc import Callable, Iterator
+from compression import zstd
 from dataclasses import dataclass
 from pathlib import Path
 from typing import IO, Any
 
 from ...module_utils.values import quoted
-
-if sys.version_info >= (3, 14):
-    from compression import zstd
-else:
-    from backports import zstd
 
 BLOCK, CHUNK, LONGEST_NAME, MOST_EXTENSIONS = 512, 2**20, 4096, 8
 GZIP = b"\x1f\x8b\x08"

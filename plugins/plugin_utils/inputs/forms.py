@@ -8,14 +8,13 @@ They do not change what it accepts.
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 
 from pydantic import WithJsonSchema
 
 from ...module_utils.values import Described, Schema, described, parse_duration, schema_of
 from ...module_utils.words import duration
 
-Validator = TypeVar("Validator", bound=Callable[..., Any])
 TEXT = {"type": "string"}
 TEXTS = {"type": "array", "items": TEXT}
 
@@ -25,7 +24,7 @@ def allows(words: str, schema: Schema | None = None) -> Callable[[Described], De
     return described({**(schema or {}), "title": words})
 
 
-def also_takes(*json_types: str) -> Callable[[Validator], Validator]:
+def also_takes[Validator: Callable[..., Any]](*json_types: str) -> Callable[[Validator], Validator]:
     """Return a decorator for a validator that converts values of further types, such as a short form."""
 
     def note(validator: Validator) -> Validator:

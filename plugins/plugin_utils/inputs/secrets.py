@@ -127,7 +127,7 @@ def scenario_without_secrets(text: str) -> str:
     """Return a scenario file in which each secret among the client options is replaced."""
     try:
         spans = set(_secret_spans(yaml.compose(text, YamlLoader), ()))
-    except (yaml.YAMLError, RecursionError):
+    except yaml.YAMLError, RecursionError:
         return "This file is not valid YAML, so its secrets cannot be hidden."
     for start, end in sorted(spans, reverse=True):
         text = text[:start] + HIDDEN + text[start + len(text[start:end].rstrip()) :]

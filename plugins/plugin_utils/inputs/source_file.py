@@ -153,7 +153,7 @@ class _Loader(YamlLoader):
         self._depth = 0
         self._text = text
 
-    def compose_node(self, parent: yaml.Node | None, index: Any) -> yaml.Node | None:
+    def compose_node(self, parent: yaml.Node | None, index: Any) -> yaml.Node:
         """Raise MarkedYAMLError if the file is nested too deeply."""
         self._depth += 1
         if parent is not None and self._depth > MAX_DEPTH:

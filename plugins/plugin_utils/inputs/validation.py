@@ -7,15 +7,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Any, TypeVar
+from typing import Any
 
 from pydantic import BaseModel, ValidationError
 
 from ...module_utils.logins_in_text import without_passwords
 from ...module_utils.mistake import Mistake, Mistakes, mistakes_in
 from ...module_utils.values import not_among, quoted, unknown_key
-
-Model = TypeVar("Model", bound=BaseModel)
 
 # Allowed values by pydantic's error type; pydantic's own messages use Python's names.
 _ALLOWED = {
@@ -73,7 +71,9 @@ class Source:
         return InputError(map(self.placed, mistakes))
 
 
-def parse_model(model: type[Model], data: object, source: str | Source, context: object = None) -> Model:
+def parse_model[Model: BaseModel](
+    model: type[Model], data: object, source: str | Source, context: object = None
+) -> Model:
     """Validate plain data against a model; raises InputError. `context` is for its validators."""
     where = source if isinstance(source, Source) else Source(source)
     if not isinstance(data, Mapping):
@@ -84,7 +84,7 @@ def parse_model(model: type[Model], data: object, source: str | Source, context:
         raise where.refused(problems_of(model, error)) from error
 
 
-def parse_part(model: type[Model], data: object) -> Model:
+def parse_part[Model: BaseModel](model: type[Model], data: object) -> Model:
     """Validate a value for which a validator has chosen the model; raises Mistakes."""
     try:
         return model.model_validate(data)

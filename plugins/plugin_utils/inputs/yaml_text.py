@@ -16,7 +16,7 @@ def scalar(value: object) -> str:
     """Return a text as YAML that stays the same text, also inside brackets."""
     text = str(value)
     is_plain = _PLAIN.fullmatch(text) and text[0] not in "@=" and text not in ("-", "---", "...")
-    if is_plain and yaml.resolver.Resolver().resolve(yaml.ScalarNode, text, (True, False)).endswith(":str"):  # type: ignore[no-untyped-call]
+    if is_plain and yaml.resolver.Resolver().resolve(yaml.ScalarNode, text, (True, False)).endswith(":str"):
         return text
     return yaml.safe_dump(text, default_style='"', width=10**6, allow_unicode=True).rstrip("\n")
 

@@ -33,7 +33,7 @@ def would_have_caught(plan: Plan, records: RunRecords) -> list[Detection]:
     work = partial(detections, _planters(plan, records))
     try:
         return run_bounded(work, max_seconds=MAX_SECONDS, max_memory_bytes=MAX_MEMORY_BYTES, slowest=1)
-    except (BoundsError, OSError):
+    except BoundsError, OSError:
         return []
 
 
@@ -74,7 +74,7 @@ def excused_losses(
     work = partial(_count_excused, Planter(workload, operations, clock_error_ns), blind_share)
     try:
         return run_bounded(work, max_seconds=MAX_SECONDS, max_memory_bytes=MAX_MEMORY_BYTES)
-    except (BoundsError, OSError):
+    except BoundsError, OSError:
         return None
 
 

@@ -7,7 +7,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import TypeVar
 
 from ...module_utils.agent.ledger import AFTER_LOAD, ASKED_AGAIN
 from ..records.columns import Columns, to_columns
@@ -36,8 +35,6 @@ from .rehearsals import rehearsal_proof
 from .serving_again import left_alone_s, time_to_serve
 from .waiting import Waiting, waiting_of
 
-Part = TypeVar("Part")
-
 
 @dataclass
 class RunEvidence:
@@ -57,7 +54,7 @@ class RunEvidence:
     """Whether a pass is to say what it would have caught, even if no criterion asks for that."""
     judged: list[Judgement] = field(default_factory=list)
 
-    def parts(self, kind: type[Part]) -> list[Part]:
+    def parts[Part](self, kind: type[Part]) -> list[Part]:
         """Return the parts of one type that the judgements so far have, with their final verdicts."""
         return [final_part(judgement) for judgement in self.judged if isinstance(judgement.part, kind)]
 

@@ -82,7 +82,7 @@ def load_records(
         try:
             ended = sum(own.get(key) or 0 for key in ("ok", "fail", "indeterminate", "dropped"))
             final_reads = min((own.get("final_read") or {}).get("read") or 0, 1)
-        except (AttributeError, TypeError):  # damaged counts prove nothing
+        except AttributeError, TypeError:  # damaged counts prove nothing
             return own
         is_complete = recorded[name, "main"] >= ended and recorded[name, "final"] >= final_reads
         return own | {"history": checksums[name]} if is_complete and name in checksums else own

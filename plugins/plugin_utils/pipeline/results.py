@@ -165,7 +165,7 @@ def newest(runs_dir: Path, title: str, context: str) -> dict[str, StageResult]:
             result = PipelineResult.read(file.parent)
         except UnknownFormat as error:  # it may be the newest run of this pipeline
             raise InputError([str(error)]) from None
-        except (OSError, ValueError):
+        except OSError, ValueError:
             continue
         if (result.title, result.context) == (title, context):
             return {stage.name: stage for stage in result.stages if stage.run}

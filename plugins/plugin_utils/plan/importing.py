@@ -140,7 +140,7 @@ def is_saved_plan(path: Path) -> bool:
         return False
     try:
         data = json.loads(read_text(path, path.name))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return True
     is_scenario = isinstance(data, dict) and not data.keys().isdisjoint({"system", "duration", "workload"})
     return not (is_scenario or is_experiment(data))

@@ -116,7 +116,7 @@ def _is_playbook(path: Path) -> bool:
     """Return whether a file is a list of plays. Only its structure is read, as it may have Ansible's tags."""
     try:
         top = yaml.compose(read_text(path, path.name), YamlLoader)
-    except (InputError, yaml.YAMLError, RecursionError):  # reading it as a scenario reports that
+    except InputError, yaml.YAMLError, RecursionError:  # reading it as a scenario reports that
         return False
     plays = top.value if isinstance(top, yaml.SequenceNode) else []
     keys = (key for play in plays if isinstance(play, yaml.MappingNode) for key, _value in play.value)

@@ -41,7 +41,7 @@ def show_merged(
         raise InputError(not_among("--node", name, plan.hosts))
     try:
         results = Results.read(folder)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         raise InputError(
             [f"{folder}: has no results that can be read; `testbed report` judges a run"]
         ) from None

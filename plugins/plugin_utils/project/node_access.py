@@ -64,7 +64,7 @@ def _has_key(inventory: Path | None, key: str) -> bool:
     content = _cluster_file(inventory)
     try:
         description = yaml.load(content, yaml.BaseLoader)
-    except (yaml.YAMLError, RecursionError):  # the inventory plugin reports it
+    except yaml.YAMLError, RecursionError:  # the inventory plugin reports it
         return bool(re.search(rf"""^[^#\n]*\b{key}["']?\s*:""".encode(), content, re.MULTILINE))
     return isinstance(description, dict) and key in description
 
@@ -72,7 +72,7 @@ def _has_key(inventory: Path | None, key: str) -> bool:
 def environment(inventory: Path | None = None) -> dict[str, str]:
     """Return the environment for the Ansible that is installed with this command."""
     path = os.pathsep.join([str(Path(sys.executable).parent), os.environ.get("PATH", os.defpath)])
-    quiet = {"PYTHONWARNINGS": "ignore:DSA is deprecated"}  # ansible-core 2.19 with a newer cryptography
+    quiet = {"PYTHONWARNINGS": "ignore:DSA is deprecated"}  # ansible-core imports it from cryptography
     own = {"PATH": path, "PWD": str(Path.cwd())}
     if is_twin(inventory) or _has_key(inventory, "attach"):
         return {**quiet, **twin_environment(), **own}

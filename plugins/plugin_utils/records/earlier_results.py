@@ -39,6 +39,6 @@ def _verdict(path: Path) -> str | None:
     """Return the verdict in a file of results; None if it has none."""
     try:
         verdict = json.loads(path.read_bytes())["verdict"]
-    except (OSError, ValueError, KeyError, TypeError, RecursionError):
+    except OSError, ValueError, KeyError, TypeError, RecursionError:
         return None
     return verdict if verdict in ("pass", "fail", "unknown") else None

@@ -115,7 +115,7 @@ def _json_line(line: str, secrets: KnownSecrets) -> str:
     try:
         data = json.loads(line)
         hidden = secrets.hide_in_data(data)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return secrets.hide(line)
     return line if hidden == data else json.dumps(hidden)
 

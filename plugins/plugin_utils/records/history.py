@@ -271,7 +271,7 @@ class _Reader:
 def _unfinished(line: str) -> bool:
     try:
         _decode(line)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return True
     return False
 

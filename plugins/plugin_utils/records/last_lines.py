@@ -54,7 +54,7 @@ def time_of(line: str) -> float | None:
     """Return the Unix time of a journal's line; None if it has none."""
     try:
         return datetime.fromisoformat(line[:64].partition(" ")[0]).timestamp()
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return None
 
 

@@ -166,5 +166,5 @@ def _may_match(pattern: re.Pattern[str], block: bytes) -> bool:
 def _gap_words(line: str) -> str:
     try:
         return _GAP_WORDS[json.loads(line.removeprefix(GAP_PREFIX))["cause"]]
-    except (ValueError, LookupError, TypeError, RecursionError):
+    except ValueError, LookupError, TypeError, RecursionError:
         return "its cause is not known"

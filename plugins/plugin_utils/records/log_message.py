@@ -63,7 +63,7 @@ def message_first(text: str) -> str:
             if name not in _LEFT_OUT
         ]
         return f"{message}{FIELDS}{', '.join(others)}"
-    except (ValueError, LookupError, RecursionError):
+    except ValueError, LookupError, RecursionError:
         return text
 
 

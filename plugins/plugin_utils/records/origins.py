@@ -58,5 +58,5 @@ def read_origins(lab_folder: Path) -> list[Origin]:
     """Return the origins of a lab; none if it is no twin, or a release before 0.27.0 has deployed it."""
     try:
         return _ORIGINS.validate_json((lab_folder / ORIGINS).read_bytes())
-    except (FileNotFoundError, ValidationError):
+    except FileNotFoundError, ValidationError:
         return []

@@ -77,7 +77,7 @@ def read_playbook_runs(folder: Path, problems: list[str]) -> dict[str, PlaybookR
         runs = TypeAdapter(list[PlaybookRun]).validate_json((folder / NAME).read_bytes())
     except FileNotFoundError:
         return {}
-    except (OSError, ValueError):
+    except OSError, ValueError:
         problems.append(f"{NAME} cannot be read.")
         return {}
     return {run.fault: run for run in runs}

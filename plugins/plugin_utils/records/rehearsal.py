@@ -92,7 +92,7 @@ class Rehearsal(BaseModel):
             return cls.model_validate_json((folder / NAME).read_bytes())
         except FileNotFoundError:
             return None
-        except (OSError, ValueError):
+        except OSError, ValueError:
             if problems is not None:
                 problems.append(f"{NAME} cannot be read.")
             return None

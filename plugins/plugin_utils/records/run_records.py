@@ -141,7 +141,7 @@ def read_run(folder: Path) -> RunRecords:
     records.maps = _maps(folder, records.problems)
     try:
         records.reads = read_back.read_reads(folder)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         records.problems.append(f"{read_back.NAME} cannot be read.")
     if records.plan:
         records.log_errors, records.unread_logs = search_logs(folder, records.plan.logs)
@@ -199,7 +199,7 @@ def _lines(path: Path, problems: list[str]) -> list[Entry]:
             continue
         try:
             entry = json.loads(line)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             entry = None
         if isinstance(entry, dict):
             entries.append(entry)
@@ -212,7 +212,7 @@ def _lines(path: Path, problems: list[str]) -> list[Entry]:
 def _maps(folder: Path, problems: list[str]) -> RunMaps | None:
     try:
         return RunMaps.read(folder)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         problems.append(f"{MAPS} cannot be read.")
         return None
 

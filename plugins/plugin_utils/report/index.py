@@ -48,7 +48,7 @@ def read_runs(runs_dir: Path, names: list[str]) -> Iterator[Entry]:
         folder, plan = runs_dir / name, None
         try:
             results = Results.read(folder)
-        except (OSError, ValueError):
+        except OSError, ValueError:
             continue
         with contextlib.suppress(InputError):
             plan = Plan.read(folder)
@@ -101,6 +101,6 @@ def _mean(values: list[Any]) -> float | None:
 def _object(path: Path) -> Entry:
     try:
         value = json.loads(path.read_text(encoding="utf-8"))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return {}
     return value if isinstance(value, dict) else {}

@@ -8,6 +8,8 @@ from collections.abc import Iterable, Mapping
 from itertools import pairwise
 from typing import NamedTuple
 
+lazy import networkx
+
 from ...module_utils.oci.installed import UNIT as CONTAINER_UNIT
 from ...module_utils.words import printable
 from ..records.short_names import short_names
@@ -120,8 +122,6 @@ def _caller(flow: Flow, site_map: SiteMap) -> Place:
 
 def _corners(places: list[Place], edges: Iterable[tuple[Place, Place]]) -> dict[Place, tuple[float, float]]:
     """Return the corner of each box. The hosts of a unit share a column, as peers call each other."""
-    import networkx  # slow import, only needed here
-
     calls = networkx.DiGraph()
     calls.add_nodes_from(map(_kind, places))
     calls.add_edges_from((_kind(caller), _kind(callee)) for caller, callee in edges)

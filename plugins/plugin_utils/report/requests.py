@@ -37,7 +37,7 @@ def request_of(operation: Operation, records: RunRecords, is_read: bool) -> str:
     try:
         requests = records.run["requests"]
         text = _request(requests.get(operation.client, requests[""])[operation.f], key, value)
-    except (LookupError, TypeError, AttributeError):
+    except LookupError, TypeError, AttributeError:
         text = f"{operation.f} {key} {'' if value is None else as_text(value)}".rstrip()
     return _shown(text)
 

@@ -30,7 +30,7 @@ def read_locustfile(path: Path) -> dict[str, Any]:
         if isinstance(error, SyntaxError) and error.lineno:
             raise ValueError(f"{error.filename}:{error.lineno}: {error.msg}") from None
         raise ValueError(f"{path.name} or a module of it is not Python source; save it as UTF-8") from None
-    except (AttributeError, ImportError):
+    except AttributeError, ImportError:
         raise ValueError(
             f"{path.name} has a relative import, or imports a folder without __init__.py"
         ) from None

@@ -27,7 +27,7 @@ def _plain(value: object) -> object:
     """Return an option unchanged; raises ValueError if JSON cannot hold it, as options go into plan.json."""
     try:
         json.dumps(value, allow_nan=False, sort_keys=True)
-    except (TypeError, ValueError, RecursionError):
+    except TypeError, ValueError, RecursionError:
         raise Mistake(
             given=quoted(without_secrets(value)),
             allowed="text, finite number, true, false, null, list or mapping of them",

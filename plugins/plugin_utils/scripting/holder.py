@@ -8,7 +8,7 @@ import secrets
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from ...module_utils.cluster_view import ClusterView
 from ...module_utils.fault import fault_class
@@ -26,14 +26,13 @@ from .short_forms import NEED_LOAD
 
 # Seconds for a fault to take effect, and between two looks at its ledger.
 EFFECT_S, LOOK_S = 45.0, 0.2
-Item = TypeVar("Item")
 
 
 class NotProved(LabError):
     """The evidence does not show that a fault was in effect."""
 
 
-def on_each(
+def on_each[Item](
     items: Mapping[str, Item], step: Callable[[Item], Any], failure: str, raises: type[LabError] = LabError
 ) -> dict[str, Any]:
     """Take a step on all nodes at once; if any of them fails, raise one error after all have ended."""

@@ -43,5 +43,5 @@ def missing_proof(entries: Sequence[Entry], program: Mapping[str, Any]) -> str:
         blocked, receives = tuple(program.get("blocked", ())), program.get("direction") == "in"
         acts = NodeActs("", 0.0, last_s + ACT_S, blocked, tuple(entries), only_receives=receives)
         return ", ".join(lacks_hold(acts))
-    except (AttributeError, TypeError, OverflowError):
+    except AttributeError, TypeError, OverflowError:
         return "its ledger is damaged"

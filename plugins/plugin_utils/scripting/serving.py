@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import contextlib
 import json
-import os
 import select
 import socket
 import struct
@@ -14,6 +13,7 @@ import threading
 from typing import Any
 
 from ...module_utils.lab.command import LabError
+from ...module_utils.linux.descriptors import open_process
 from ..inputs.validation import InputError
 from .holder import Holder, NotProved
 
@@ -41,7 +41,7 @@ def _end_with_owner(connection: socket.socket) -> None:
         )
         with contextlib.suppress(ProcessLookupError):
             end_of_owner = select.poll()
-            end_of_owner.register(os.pidfd_open(owner), select.POLLIN)
+            end_of_owner.register(open_process(owner), select.POLLIN)
             end_of_owner.poll()
         connection.shutdown(socket.SHUT_RDWR)
 

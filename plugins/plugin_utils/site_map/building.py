@@ -6,7 +6,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TypeVar
 
 from ...module_utils.linux.sockets import is_loopback
 from ..records.site_map import MAX_ENTRIES, End, Flow, Listener, SiteMap
@@ -20,7 +19,6 @@ LEAST_SHARE = 0.15
 LEAST_FACTOR = 1.25
 """A busy flow must also grow by this factor, as its own rate varies."""
 
-Call = TypeVar("Call", Incoming, Outgoing)
 FlowKey = tuple[End, End, str, bool]
 Headers = tuple[str, str, str]
 """The source, the address and the port of a call."""
@@ -101,7 +99,9 @@ class _Joiner:
         return (_end(host, one) for one in self.looks.get(host, Look()).dialed if _is_same(one, call))
 
 
-def _with_callees(host: str, look: Look, calls: Sequence[Call]) -> Iterator[tuple[End, Call]]:
+def _with_callees[Call: (Incoming, Outgoing)](
+    host: str, look: Look, calls: Sequence[Call]
+) -> Iterator[tuple[End, Call]]:
     """Yield each call with its listener. Two programs may have the same port on different addresses."""
     listeners = {(one.address, one.port): one for one in look.listeners}
     for call in calls:

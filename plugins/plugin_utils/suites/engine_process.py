@@ -28,7 +28,8 @@ class PipeOutput:
 
     def __init__(self, pipe: Connection):
         self._pipe, self.verbosity = pipe, 0
-        self._lock = multiprocessing.Lock()
+        # The default context would start a process that keeps track of the lock's name.
+        self._lock = multiprocessing.get_context("fork").Lock()
 
     def send(self, kind: str, value: object) -> None:
         """Send one message; any thread may do so."""

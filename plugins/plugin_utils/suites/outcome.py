@@ -52,7 +52,7 @@ def run_of(folder: Path, scenario: str, exit_status: int) -> Run:
     """Return the outcome of a scenario, read from the folder of its run."""
     try:
         results, about = Results.read(folder), RunState.read(folder)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         reason = f"It was not judged: {how_it_ended(exit_status)}."
         return Run(scenario, "unknown", folder.name, exit_status, reasons=[reason])
     return Run(scenario, results.verdict, folder.name, exit_status, about.wall_s, results.reasons)
@@ -64,7 +64,7 @@ def may_have_broken(folder: Path) -> bool:
         if RunState.read(folder).refused:
             return False
         results = Results.read(folder)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return True
     return bool(results.down or results.not_recovered or results.aborted)
 

@@ -118,7 +118,7 @@ def role_variables(given: Mapping[str, Any], declared: Mapping[str, Option]) -> 
     for name, value in given.items():
         try:
             variables[declared[name].variable] = declared[name].parse(value)
-        except (KeyError, ValueError):
+        except KeyError, ValueError:
             continue
     return variables
 

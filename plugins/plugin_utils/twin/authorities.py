@@ -128,6 +128,6 @@ def _read_certificates(path: Path) -> Iterator[str]:
     for certificate in certificates:
         try:
             ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata=certificate)
-        except (ssl.SSLError, TypeError):
+        except ssl.SSLError, TypeError:
             raise ValueError("has a damaged certificate") from None
         yield certificate

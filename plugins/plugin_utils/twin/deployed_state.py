@@ -87,7 +87,7 @@ class DeployedState(BaseModel):
         """Return the state that a lab has kept, if any."""
         try:
             return cls.model_validate_json((lab_folder / DEPLOYED).read_bytes())
-        except (FileNotFoundError, ValidationError):
+        except FileNotFoundError, ValidationError:
             return None
 
 

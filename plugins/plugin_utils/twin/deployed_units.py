@@ -75,7 +75,7 @@ class DeployedUnits(BaseModel):
         """Return what a lab has kept; an empty record if it has none."""
         try:
             return cls.model_validate_json((lab_folder / DEPLOYED_UNITS).read_bytes())
-        except (OSError, ValidationError):
+        except OSError, ValidationError:
             return cls()
 
 

@@ -9,8 +9,8 @@ files through an overlay that goes with the lab. `entering.py` builds that from 
 from __future__ import annotations
 
 import contextlib
-import ctypes
 import json
+import os
 import shutil
 import socket
 import subprocess
@@ -30,7 +30,6 @@ from ..users_ansible.output import follow_output, never
 from . import entering
 from .authorities import BUNDLE_VARIABLES, SYSTEM_BUNDLE, Authorities, bundle_with
 
-CLONE_NEWNET = 0x40000000
 MAX_FILE_CHARACTERS = 2**27
 # These lead to the controller's services or proxies. The seal has closed them, so they would only mislead.
 OUTSIDE_VARIABLES = (
@@ -153,8 +152,10 @@ def socket_in_site(lab: LabPaths, create: Callable[[], socket.socket]) -> socket
 
     def in_site() -> socket.socket:
         with lab.site_namespace.open("rb") as namespace:
-            if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), CLONE_NEWNET):
-                raise OSError(ctypes.get_errno(), "the site's network cannot be entered")
+            try:
+                os.setns(namespace, os.CLONE_NEWNET)
+            except OSError as error:
+                raise OSError(error.errno, "the site's network cannot be entered") from None
         return create()
 
     with ThreadPoolExecutor(1) as thread:  # only that thread changes its namespace

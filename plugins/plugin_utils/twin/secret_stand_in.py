@@ -8,7 +8,7 @@ import contextlib
 import json
 from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from pydantic import TypeAdapter, ValidationError
 
@@ -25,7 +25,6 @@ from .survey.obstacles import few
 Given = Mapping[str, str] | None
 """The values that the user gives; None if the twin has no stand-in for secrets."""
 MODULES = ("secret_answers", "secret_hooks", "secret_stores", "secret_values", "sops_files")
-Record = TypeVar("Record")
 
 
 class FailedLookup(NamedTuple):
@@ -59,7 +58,7 @@ def read_failed_lookups(seal: Seal) -> list[FailedLookup]:
     return parse_records(seal.read_file(f"{FOLDER}/{FAILED_FILE}"), FailedLookup)
 
 
-def parse_records(lines: str, record_type: type[Record]) -> list[Record]:
+def parse_records[Record](lines: str, record_type: type[Record]) -> list[Record]:
     """Return the intact records in a file of the hooks, to which any task could have written. Pure."""
     adapter = TypeAdapter(record_type)
     records = []

@@ -180,7 +180,7 @@ def parse_settings(dump: str) -> dict[str, Any]:
         is_literal = value.startswith("[") or value in ("True", "False")
         try:
             settings[name] = ast.literal_eval(value) if is_literal else value
-        except (SyntaxError, ValueError):
+        except SyntaxError, ValueError:
             settings[name] = value
     return settings
 

@@ -97,7 +97,7 @@ def _with_values(tree: Any, name: str, path: Sequence[str], values: SecretValues
     if value_type == "bool":
         return False
     if value_type == "time":
-        return datetime.datetime(2000, 1, 1, tzinfo=datetime.timezone.utc)  # noqa: UP017 - Python 3.9
+        return datetime.datetime(2000, 1, 1, tzinfo=datetime.timezone.utc)
     # It may be a port, even as a float: that is the type of every number in JSON.
     return 1024 + int(digest_of(key), 16) % 30000
 

@@ -48,6 +48,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         self._play: Any = None
         self._delegates: dict[tuple[str, str], list[str]] = {}
         """The hosts on which the items of a delegated loop have failed, by host and task."""
+        self._failed_items: dict[tuple[str, str], list[Any]] = {}
+        """By host and task. Since Ansible 2.22, a loop's result does not say which items have failed."""
         self._pending: dict[tuple[str, str], str] = {}
         """The written names of the pending handlers, by host and `_identity`."""
         lost = _path(LOST_HANDLERS_FILE)
@@ -91,8 +93,9 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         _note_follow_up(host, task, has_run=False)
 
     def v2_runner_item_on_failed(self, result: Any) -> None:
-        """Note the host to which a failed item was delegated."""
-        host, task, _values = _parts(result)
+        """Note a failed item, and the host to which it was delegated."""
+        host, task, values = _parts(result)
+        self._failed_items.setdefault((host.get_name(), task._uuid), []).append(dict(values))
         if task.delegate_to:
             self._delegates.setdefault((host.get_name(), task._uuid), []).append(str(task.delegate_to))
 
@@ -109,6 +112,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
     def _record(self, host: Any, task: Any, status: str, failure: Any = None) -> None:
         now_s = time.time()
         delegates = self._delegates.pop((host.get_name(), task._uuid), [])
+        failed_items = self._failed_items.pop((host.get_name(), task._uuid), [])
         if status in ("failed", "unreachable") and task.delegate_to and not delegates:
             delegates = [str(task.delegate_to)]
         record = {
@@ -119,8 +123,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
             "status": status,
             "began_wall_s": self._began_wall_s.get((host.get_name(), task._uuid), now_s),
             "ended_wall_s": now_s,
-            "message": _message(failure or {}),
-            "reason": _reason(failure or {}),
+            "message": _message([failure, *failed_items]) if failure else "",
+            "reason": _reason([*failed_items, failure][0]) if failure else "",
             "delegates": delegates,
         }
         _append(FILE, record)
@@ -192,19 +196,13 @@ def _written_name(task: Any) -> str:
     return f"{task._role.get_name()} : {name}" if task._role else str(name)
 
 
-def _failed_items(values: Any) -> list[Any]:
-    return [item for item in values.get("results") or () if hasattr(item, "get") and item.get("failed")]
-
-
-def _message(values: Any) -> str:
-    failures = (values, *_failed_items(values))
+def _message(failures: list[Any]) -> str:
     texts = (str(one.get(key) or "") for one in failures for key in ("msg", "cmd", "stderr"))
     return "\n".join(filter(None, texts))[:MAX_CHARACTERS]
 
 
-def _reason(values: Any) -> str:
-    """Return why a task or its first item has failed. A program usually says so at the end of its output."""
-    failure = next(iter(_failed_items(values)), values)
+def _reason(failure: Any) -> str:
+    """Return why a task or an item has failed. A program usually says so at the end of its output."""
     lines = []
     for key in ("censored", "msg", "reason", "stderr", "module_stderr", "stdout", "module_stdout"):
         lines += str(failure.get(key) or "").strip().splitlines()[-LAST_LINES:]

@@ -5,7 +5,7 @@ galaxy_info:
   author: Foundation Testbed contributors
   description: Nodes of a lab of system containers on this machine
   license: GPL-3.0-or-later
-  min_ansible_version: "2.19"
+  min_ansible_version: "2.22"
   platforms:
     - name: Debian
       versions: [bookworm]

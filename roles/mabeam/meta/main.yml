@@ -5,7 +5,7 @@ galaxy_info:
   author: Foundation Testbed contributors
   description: The system mabeam on each node, with its client and its health checks
   license: GPL-3.0-or-later
-  min_ansible_version: "2.19"
+  min_ansible_version: "2.22"
   platforms:
     - name: Debian
       versions: [bookworm]

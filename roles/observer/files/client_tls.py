@@ -10,6 +10,8 @@ import ssl
 from pathlib import Path
 from typing import Any, NamedTuple, Optional
 
+from ....plugins.module_utils.linux.descriptors import open_memory_file
+
 PEM = "-----BEGIN "
 
 
@@ -48,7 +50,7 @@ def _text(key: str, given: str, folder: str) -> str:
 @functools.cache
 def _private_file(text: str, _process: int) -> str:
     """Return the path of a file in memory. Libraries take only paths, and libpq only a private key file."""
-    descriptor = os.memfd_create("tls")
+    descriptor = open_memory_file("tls")
     os.fchmod(descriptor, 0o600)
     os.write(descriptor, text.encode())
     return f"/proc/self/fd/{descriptor}"

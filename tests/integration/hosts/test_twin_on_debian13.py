@@ -74,7 +74,7 @@ SLOW_MACHINE = "max_rate: 2\nmin_operation_timeout: 5s\nscrape_interval: 10s\n"
 BEFORE_THE_BOOT = f"""
 useradd --create-home --shell /bin/bash {USER}
 echo '{USER} ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/{USER}
-runuser {USER} -c 'python3 -m venv ~/testbed'
+runuser {USER} -c '{debian13.PYTHON} -m venv ~/testbed'
 runuser {USER} -c '~/testbed/bin/pip install -qq --no-index -f {debian13.WHEELS} foundation-testbed'
 ln -s ~{USER}/testbed/bin/testbed /usr/local/bin/
 cp -r /root/site {SITE}; chown -R {USER}: {SITE}; cd {SITE}

@@ -158,11 +158,11 @@ def test_records_past_the_limit_are_refused_without_being_read(records):
 
 
 def test_folders_without_end_are_refused(first):
-    subprocess.run(["mkdir", "-p", first / ("d/" * 1100)], check=True)
+    subprocess.run(["mkdir", "-p", "records/" + "d/" * 2100], cwd=first, check=True)
     try:
         assert "a shard cannot be read" in refusal()
     finally:
-        subprocess.run(["rm", "-r", first / "d"], check=True)
+        subprocess.run(["rm", "-r", first / "records/d"], check=True)
 
 
 @pytest.mark.parametrize(("having", "taken"), [("12", "1"), ("1", "1"), ("2", "2")])

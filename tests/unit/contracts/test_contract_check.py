@@ -81,7 +81,7 @@ def notes(fault=""):
     async def write(request):
         try:
             text = (await request.json())["text"]
-        except (ValueError, KeyError):
+        except ValueError, KeyError:
             if fault == "writes what it refuses":
                 kept[len(kept) + 1] = ""
             return problem("other" if fault == "another problem" else "bad")

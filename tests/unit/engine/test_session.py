@@ -118,7 +118,7 @@ def test_the_clock_is_read_by_round_trips_to_the_agent(agent):
         ("echo 'unknown verb' >&2", "the agent on this node failed: unknown verb; if it is missing or old"),
         (r"printf '\033[2J'", "failed:  [2J;"),
         ("echo '{]'", "Expecting property name"),
-        ("yes '{\"a\":' | head -100000 | tr -d '\\n'; echo", "recursion"),
+        ("yes '{\"a\":' | head -100000 | tr -d '\\n'; echo", "while decoding a JSON object"),
     ],
 )
 def test_a_host_that_gives_no_answer_fails_with_the_reason(host, script, problem):

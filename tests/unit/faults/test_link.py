@@ -307,7 +307,7 @@ def test_peers_may_be_behind_several_devices_but_need_a_route(monkeypatch, devic
     monkeypatch.setattr(link, "choose", lambda program: ("netem", []))
     monkeypatch.setattr(_link_backend, "device_to", of.get)
     reasons = Link.capable(program)
-    assert len(reasons) == len(problem) and all(map(str.startswith, reasons, problem))
+    assert all(map(str.startswith, reasons, problem, strict=True))
 
 
 SOCKETS = """\

@@ -13,9 +13,9 @@ import json
 import lzma
 import os
 import subprocess
-import sys
 import tarfile
 import threading
+from compression import zstd
 from pathlib import Path
 
 import pytest
@@ -29,11 +29,6 @@ from ansible_collections.foundation.testbed.tests.support.oci_images import (
     tar_of,
     write_image,
 )
-
-if sys.version_info >= (3, 14):
-    from compression import zstd
-else:
-    from backports import zstd
 
 LAYER = tar_of({"file": b"good"})
 TOO_LARGE = "unpacks to more than .*; to allow that, raise testbed_max_image_size"

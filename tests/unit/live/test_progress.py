@@ -57,3 +57,8 @@ def test_the_task_of_the_users_playbook_is_named_instead_of_the_one_that_runs_it
         assert minute_of_a_task(task="web : Install") == 3
     finally:
         main_process.name_inner_task("")
+
+
+def test_a_failed_loop_shows_the_error_of_its_failed_item():
+    items = [{"msg": "", "stderr": "harmless"}, {"exception": "", "msg": "status 1", "stderr": "no table"}]
+    assert quiet.error_of({"msg": "One or more items failed", "results": items}) == "status 1\nno table"

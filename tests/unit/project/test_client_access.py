@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import asyncio
+import functools
 import json
 import ssl
 from pathlib import Path
@@ -57,7 +58,8 @@ def secured(request):
     """A server that requires a client certificate, and the type of its client."""
     server = request.getfixturevalue(request.param)
     write_certificates(FILES)
-    context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=FILES / "ca.pem")
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_verify_locations(FILES / "ca.pem")
     context.load_cert_chain(FILES / "server.pem", FILES / "server.key")
     context.verify_mode = ssl.CERT_REQUIRED
     server.get_request = lambda: (context.wrap_socket(server.socket.accept()[0], server_side=True), ("", 0))
@@ -74,7 +76,7 @@ def test_a_client_with_the_right_certificates_is_answered(secured, change):
 
 
 def test_tls_also_works_on_the_event_loop_of_the_generators(secured, monkeypatch):
-    monkeypatch.setattr("asyncio.run", uvloop.run)
+    monkeypatch.setattr("asyncio.run", functools.partial(asyncio.run, loop_factory=uvloop.new_event_loop))
     describe(*secured, tls=TLS)
     assert send(WRITE)[0].type == "ok"
 

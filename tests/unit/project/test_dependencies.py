@@ -16,7 +16,6 @@ from packaging.utils import canonicalize_name
 ROOT = Path(__file__).parents[3]
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
 OWN = {"ansible_collections", "foundation_testbed"}
-STANDARD = {*sys.stdlib_module_names, "compression"}  # new in Python 3.14
 EXTRA_OF_FILE = {"_molecule.py": "molecule"}
 
 
@@ -33,11 +32,11 @@ def imported(path):
 
 
 def test_every_third_party_import_is_a_declared_dependency():
-    distributions = {"backports": ["backports.zstd"], **packages_distributions()}  # absent from Python 3.14
+    distributions = packages_distributions()
     undeclared = {}
     for path in (*ROOT.glob("plugins/**/*.py"), *ROOT.glob("python/**/*.py")):
         extra = PROJECT["optional-dependencies"].get(EXTRA_OF_FILE.get(path.name), [])
-        for module in set(imported(path)) - STANDARD - OWN:
+        for module in set(imported(path)) - sys.stdlib_module_names - OWN:
             if names(distributions.get(module, [])).isdisjoint(names([*PROJECT["dependencies"], *extra])):
                 undeclared[module] = path.name
     assert undeclared == {}

@@ -142,7 +142,7 @@ def test_any_edit_is_taken_or_refused_in_words(tmp_path_factory, data):
     path = tmp_path_factory.mktemp("plan") / "plan.json"
     try:
         text = json.dumps(data)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return
     path.write_text(text)
     try:

@@ -110,7 +110,8 @@ def test_what_is_nested_too_deep_is_an_error_of_its_line(tmp_path, opening, clos
     read_source(path)
     for levels in (100, 5000):
         path.write_text("\n" + opening * levels + "0" + closing * levels)
-        with pytest.raises(InputError, match=r"deep\.yml:2: is not valid YAML: nested deeper than 100"):
+        too_deep = "nested deeper than 100|exceeded maximum nesting depth"  # libyaml has a limit of its own
+        with pytest.raises(InputError, match=rf"deep\.yml:2: is not valid YAML: ({too_deep})"):
             read_source(path)
 
 

@@ -13,6 +13,7 @@ import tomllib
 from pathlib import Path
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.linux.descriptors import open_process
 from foundation_testbed import BadInput, Lab, LabError
 
 ROOT = Path(__file__).parents[3]
@@ -71,7 +72,7 @@ def test_the_process_that_holds_the_faults_ends_with_its_owner_despite_a_forked_
     (tmp_path / "hosts.ini").write_text("db ansible_host=127.0.0.1 testbed_id=mine\n")
     with subprocess.Popen([sys.executable, "-c", FORKS], cwd=tmp_path, stdout=subprocess.PIPE) as owner:
         holder, child = map(int, owner.stdout.readline().split())
-        with open(os.pidfd_open(holder)) as end_of_holder:  # noqa: PTH123
+        with open(open_process(holder)) as end_of_holder:  # noqa: PTH123
             owner.kill()
             ended, _, _ = select.select([end_of_holder], [], [], 20)
         os.kill(child, signal.SIGKILL)

@@ -13,7 +13,7 @@ from collections import deque
 from collections.abc import Hashable, Iterable, Iterator
 from graphlib import CycleError, TopologicalSorter
 from itertools import islice
-from typing import Any, NamedTuple, Optional, TypeVar
+from typing import Any, NamedTuple, Optional
 
 import numpy as np
 from numpy.typing import NDArray
@@ -56,8 +56,7 @@ class Anomaly(NamedTuple):
     links: list[Link]
 
 
-Node = TypeVar("Node", bound=Hashable)
-Graph = dict[Node, dict[Node, Link]]
+type Graph[Node: Hashable] = dict[Node, dict[Node, Link]]
 
 
 class Dependencies:
@@ -148,7 +147,7 @@ class _Cycles:
         return graph
 
 
-def _any_cycle(graph: Graph[Node]) -> list[Node]:
+def _any_cycle[Node: Hashable](graph: Graph[Node]) -> list[Node]:
     """Return the nodes of a cycle, the first one twice; none if there is no cycle."""
     try:
         TopologicalSorter(graph).prepare()
@@ -157,7 +156,7 @@ def _any_cycle(graph: Graph[Node]) -> list[Node]:
     return []
 
 
-def shortest_cycle(graph: Graph[Node]) -> list[Link]:
+def shortest_cycle[Node: Hashable](graph: Graph[Node]) -> list[Link]:
     """Return the links of the shortest cycle; none if there is no cycle."""
     some = _any_cycle(graph)
     if not some:
@@ -170,7 +169,7 @@ def shortest_cycle(graph: Graph[Node]) -> list[Link]:
     return best
 
 
-def _cycle_through(start: Node, graph: Graph[Node], most: int) -> list[Link]:
+def _cycle_through[Node: Hashable](start: Node, graph: Graph[Node], most: int) -> list[Link]:
     """Return the shortest cycle through a node if it has at most `most` links."""
     paths: dict[Node, list[Link]] = {start: []}
     queue = deque(paths)

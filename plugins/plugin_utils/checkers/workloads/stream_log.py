@@ -100,7 +100,7 @@ def _log_of(key: str, history: Iterable[Operation]) -> Log:
     for operation in history:
         try:
             log.add(operation)
-        except (LookupError, TypeError, ValueError):
+        except LookupError, TypeError, ValueError:
             given = f"{operation.value!r:.100}"
             raise ValueError(
                 f"{operation.f}: given {given}; allowed: see docs/reference/streams.md"

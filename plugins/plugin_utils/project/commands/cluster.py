@@ -27,6 +27,9 @@ from .options import (
     with_yes,
 )
 from .playing import needs_ansible, play
+lazy from ...cluster.hosts import STATE_DIR
+lazy from ..machine import free_caches, remove_lab, show_machine
+lazy from ..status import show_map, show_status
 
 
 @subcommand(
@@ -85,11 +88,7 @@ def status(inventory: Path, as_json: bool, as_map: bool, of_machine: bool) -> No
     if of_machine and as_map:
         raise click.ClickException("--all: given with --map; allowed: one of them")
     if of_machine:
-        from ..machine import show_machine  # slow import, only needed here
-
         _on_this_machine(lambda state_dir: show_machine(state_dir, as_json))
-    from ..status import show_map, show_status  # slow import, only needed here
-
     show = show_map if as_map else show_status
     show(enter_and_name(inventory, only_if_elsewhere=True), as_json)
 
@@ -182,23 +181,17 @@ def down(lab: str | None, **given: Any) -> None:
         play("destroy", **given)
     if given["testbed_keep"] or needs_ansible(given):
         raise click.ClickException("--lab: given with --keep, -e or -v; allowed: alone")
-    from ..machine import remove_lab  # slow import, only needed here
-
     _on_this_machine(lambda state_dir: remove_lab(state_dir, lab))
 
 
 @subcommand("prune", examples={"Free the caches": "testbed prune"})
 def prune() -> None:
     """Remove the cached images and packages that no lab uses."""
-    from ..machine import free_caches  # slow import, only needed here
-
     _on_this_machine(free_caches)
 
 
 def _on_this_machine(work: Callable[[Path], int | None]) -> NoReturn:
     """Do some work on the folder with this machine's labs, and exit with its status."""
-    from ...cluster.hosts import STATE_DIR  # slow import
-
     require_root_for_labs()
     try:
         sys.exit(work(Path(STATE_DIR)))

@@ -19,6 +19,7 @@ from ..node_access import environment, require_root
 from .options import (
     enter_and_name,
 )
+lazy from ...inputs.validation import InputError
 
 
 def with_absolute_paths(variables: dict[str, Any], extra: Sequence[str]) -> tuple[dict[str, Any], list[str]]:
@@ -79,8 +80,6 @@ def needs_ansible(given: dict[str, Any]) -> bool:
 
 def finish(task: Callable[[], dict[str, Any]]) -> NoReturn:
     """Do the work of a playbook's only task in this process, and exit as the playbook would."""
-    from ...inputs.validation import InputError  # slow import
-
     Terminal.install()
     try:
         result = task()

@@ -22,6 +22,11 @@ from .options import (
     with_inventory,
 )
 from .playing import as_text, finish, needs_ansible, play, with_absolute_paths
+lazy from ...twin.survey.request import TwinRequest
+lazy from ..doctor.visit import examine_project, examine_without_project, show
+lazy from ..new.new_attached import new_attached
+lazy from ..new.new_twin import new_twin
+lazy from ..trial import try_client as send_operations
 
 TWIN_OPTIONS = ("inventories", "playbooks", "project", "ansible_playbook", "hosts_per_group")
 
@@ -41,8 +46,6 @@ def doctor(inventory: Path | None, extra: Sequence[str]) -> None:
     It shows the command that fixes each problem, and changes nothing. Outside a project, it checks whether
     this machine can run a lab of containers.
     """
-    from ..doctor.visit import examine_project, examine_without_project, show  # slow import
-
     if inventory is None:
         show(examine_without_project())
     _paths, variables = with_absolute_paths({}, extra)
@@ -133,10 +136,6 @@ def new(load: str | None, attach: bool, load_from: str | None, **given: Any) -> 
         raise click.ClickException(
             f"given {arguments[0]!r} without an option; allowed: --playbook or --inventory before each path"
         )
-    from ...twin.survey.request import TwinRequest  # slow imports, only needed here
-    from ..new.new_attached import new_attached
-    from ..new.new_twin import new_twin
-
     request = TwinRequest(arguments=[*variables, *arguments], load=load, **twin)
     finish(lambda: new_attached(system, request, load_from) if attach else new_twin(system, request))
 
@@ -157,6 +156,4 @@ def try_client(**given: Any) -> None:
         os.chdir(find_project())
     if needs_ansible(given):
         play("try_client", **given)
-    from ..trial import try_client as send_operations  # slow import, only needed here
-
     finish(lambda: send_operations(given["system"], given["server"] or "127.0.0.1", 1.0, print))

@@ -23,6 +23,8 @@ from .options import (
     with_inventory,
 )
 from .playing import finish, play
+lazy from ...campaign.merging import merge as merge_shards
+lazy from ..merged_logs import show_merged
 
 
 @subcommand("open", examples={"Open the latest report": "testbed open"})
@@ -68,8 +70,6 @@ def logs(inventory: Path | None, node: str | None, merged: bool, **filters: Any)
     and logs of a stored run on one timeline.
     """
     if merged:
-        from ..merged_logs import show_merged  # slow import, only needed here
-
         finish(lambda: show_merged(runs_with(node or "latest"), node or "latest", **filters))
     if any(filters.values()):
         raise click.ClickException("--node, --level and --grep need --merged")
@@ -102,6 +102,4 @@ def merge(folders: Sequence[str]) -> None:
 
     Each FOLDER holds the results of one shard, or the folders of several.
     """
-    from ...campaign.merging import merge as merge_shards  # slow import, only needed here
-
     finish(lambda: merge_shards(folders, RUNS.resolve(), Path("findings"), print))

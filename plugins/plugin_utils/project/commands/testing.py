@@ -23,6 +23,7 @@ from .options import (
     with_yes,
 )
 from .playing import as_text, finish, needs_ansible, play, with_absolute_paths
+lazy from ...ansible_adapter.check_history import check_history
 
 
 @subcommand(
@@ -216,7 +217,6 @@ def check(**given: Any) -> None:
     """
     if needs_ansible(given):
         play("check", **given)
-    from ...ansible_adapter.check_history import check_history  # slow import, only needed here
-
     options = {name: value for name, value in given.items() if name not in ("extra", "verbose")}
-    finish(lambda: check_history(**options | {"model": given["model"] or ""}, runs_dir=str(RUNS.resolve())))
+    options["model"] = given["model"] or ""
+    finish(lambda: check_history(**options, runs_dir=str(RUNS.resolve())))

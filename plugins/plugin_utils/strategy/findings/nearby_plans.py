@@ -38,7 +38,7 @@ def nearby_plans(scenario: Mapping[str, Any], cluster: ClusterView) -> list[Near
     try:
         duration_ms = _ms(scenario["duration"])
         spans = [(_ms(each["at"]), _ms(each["at"]) + _ms(each["for"])) for each in conditions]
-    except (LookupError, TypeError, ValueError):
+    except LookupError, TypeError, ValueError:
         return [Nearby("other times", True, {}, "that needs a `duration`, and `at` and `for` of each fault")]
     versions = []
     for words, is_longer, moved, total_ms in _versions(spans, duration_ms):

@@ -7,6 +7,9 @@ from __future__ import annotations
 import math
 from dataclasses import dataclass
 
+lazy from scipy.special import betaincinv
+lazy from scipy.stats import hypergeom
+
 from ...records.spelling import FILE_SPELLING
 
 ALPHA = 0.05
@@ -52,8 +55,6 @@ class Tally:
     @property
     def interval(self) -> tuple[float, float]:
         """The Clopper-Pearson interval of the failure rate."""
-        from scipy.special import betaincinv  # slow import, only needed here
-
         failed, passed = self.failed, self.runs - self.failed
         low = betaincinv(failed, passed + 1, ALPHA / 2) if failed else 0.0
         high = betaincinv(failed + 1, passed, 1 - ALPHA / 2) if passed else 1.0
@@ -88,8 +89,6 @@ class SequentialTest:
 
 def chance_of_gap(more: Tally, less: Tally) -> float:
     """Return Fisher's exact p, one-sided: the chance that equal rates put so many failures into `more`."""
-    from scipy.stats import hypergeom  # slow import, only needed here
-
     runs, failed = more.runs + less.runs, more.failed + less.failed
     return float(hypergeom.sf(more.failed - 1, runs, failed, more.runs)) if more.runs and less.runs else 1.0
 

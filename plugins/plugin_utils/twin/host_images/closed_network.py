@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import contextlib
-import ctypes
 import os
 import socket
 import tempfile
@@ -20,7 +19,6 @@ from ....module_utils.lab.site_network import router_commands
 from ....module_utils.lab.site_node import OUTSIDE_ADDRESS
 from ..authorities import BUNDLE_VARIABLES
 from ..proxy import Proxy
-from ..seal import CLONE_NEWNET
 from ..serving import serving
 
 # /run is in memory, so that no layer gets these files.
@@ -55,8 +53,10 @@ def closed_network(proxy: Proxy, names: Iterable[str], bundle: str) -> Iterator[
 
 
 def _create(ports: Sequence[int]) -> tuple[BinaryIO, list[socket.socket]]:
-    if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET):
-        raise OSError(ctypes.get_errno(), "a network namespace cannot be created")
+    try:
+        os.unshare(os.CLONE_NEWNET)
+    except OSError as error:
+        raise OSError(error.errno, "a network namespace cannot be created") from None
     run(["ip", "-batch", "-"], stdin="".join(f"{command}\n" for command in router_commands([])))
     servers = [socket.create_server(("0.0.0.0", port)) for port in ports]
     return Path("/proc/thread-self/ns/net").open("rb"), servers

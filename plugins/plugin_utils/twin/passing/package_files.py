@@ -60,7 +60,7 @@ def _redirected(origin: Origin, target: str, location: str) -> tuple[Origin, str
     try:
         url = urlsplit(urljoin(f"{origin.scheme}://{origin.authority}{target}", location.replace(" ", "%20")))
         port = url.port or WEB_PORTS[url.scheme]
-    except (KeyError, ValueError):
+    except KeyError, ValueError:
         raise BrokenMessage from None
     # Like apt, never go from TLS to plain HTTP.
     if url.scheme not in ("https", origin.scheme) or not url.hostname or not url.geturl().isascii():

@@ -92,7 +92,7 @@ def _asks_for_registry_token(body: bytes) -> bool:
 def _asks_for_lfs_download(body: bytes) -> bool:
     try:
         pairs = json.loads(body, object_pairs_hook=tuple)  # servers differ on which of two equal keys counts
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return False
     if not isinstance(pairs, tuple):
         return False

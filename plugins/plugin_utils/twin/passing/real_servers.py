@@ -55,7 +55,7 @@ def leads_into_site(host: str, rules: DownloadRules) -> bool:
 def _resolve(host: str) -> Sequence[Any]:
     try:
         return socket.getaddrinfo(host, None, type=socket.SOCK_STREAM, flags=socket.AI_CANONNAME)
-    except (OSError, UnicodeError):  # only this machine's own proxy may know it
+    except OSError, UnicodeError:  # only this machine's own proxy may know it
         return []
 
 
@@ -138,7 +138,7 @@ class RealServers:
             if origin.scheme == "https":
                 link.set_tunnel(origin.host, origin.port, _login_of(proxy))
             link.connect()
-        except (http.client.HTTPException, ValueError):  # the text may quote the proxy's password
+        except http.client.HTTPException, ValueError:  # the text may quote the proxy's password
             raise BrokenMessage("this machine's proxy cannot be used") from None
         connection: socket.socket = link.sock
         return connection

@@ -10,8 +10,9 @@ import socket
 import ssl
 import threading
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 
+from ....module_utils.linux.descriptors import open_memory_file
 from ..stand_in_server.authority import Issuer
 
 HANDSHAKE = b"\x16"
@@ -20,7 +21,6 @@ CHUNK_BYTES = 2**16
 DISTRUSTING_ALERTS = (
     "ALERT_UNKNOWN_CA", "ALERT_BAD_CERTIFICATE", "ALERT_CERTIFICATE_UNKNOWN", "ALERT_UNSUPPORTED_CERTIFICATE",
 )  # fmt: skip
-_Result = TypeVar("_Result")
 
 
 def read_greeting(connection: socket.socket) -> tuple[bytes, str | None]:
@@ -68,7 +68,7 @@ class Identities:
                 context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
                 context.set_alpn_protocols(["http/1.1"])
                 # Python loads a key only from a file. This one is on no disk.
-                with os.fdopen(os.memfd_create("identity"), "w", encoding="ascii") as file:
+                with os.fdopen(open_memory_file("identity"), "w", encoding="ascii") as file:
                     file.write(Issuer(self._issuer()).server_identity(host))
                     file.flush()
                     context.load_cert_chain(f"/proc/self/fd/{file.fileno()}")
@@ -90,7 +90,7 @@ class TlsStream:
         """Return the next bytes; none at the end. The first call completes the handshake."""
         try:
             return self._complete(lambda: self._tls.read(size))
-        except (ssl.SSLEOFError, ssl.SSLZeroReturnError):
+        except ssl.SSLEOFError, ssl.SSLZeroReturnError:
             return b""
 
     def sendall(self, data: bytes, /) -> None:
@@ -103,7 +103,7 @@ class TlsStream:
             self._tls.unwrap()
         self._flush()
 
-    def _complete(self, step: Callable[[], _Result]) -> _Result:
+    def _complete[Result](self, step: Callable[[], Result]) -> Result:
         while True:
             try:
                 result = step()

@@ -82,7 +82,7 @@ class Files:
             self.bombs.check_file(path)
             try:
                 self._data[path] = yaml.load(self.text(path), _Loader)
-            except (yaml.YAMLError, ValueError, RecursionError):
+            except yaml.YAMLError, ValueError, RecursionError:
                 self._data[path] = None
         return self._data[path]
 

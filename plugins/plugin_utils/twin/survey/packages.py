@@ -47,7 +47,7 @@ def available_packages(release: Release) -> Collection[str] | None:
         listing = subprocess.run(
             ["apt-cache", "dumpavail"], capture_output=True, errors="replace", timeout=TIMEOUT_S, check=True
         )
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return None
     names = parse_names(listing.stdout)
     return names if len(names) >= MIN_PACKAGES else None

@@ -168,7 +168,7 @@ def extra_variables(arguments: Sequence[str], files: Files) -> dict[str, Any]:
                 data = yaml.safe_load(given)
             else:
                 data = dict(word.split("=", 1) for word in shlex.split(given) if "=" in word)
-        except (ValueError, RecursionError, yaml.YAMLError):
+        except ValueError, RecursionError, yaml.YAMLError:
             continue
         if isinstance(data, dict):
             variables |= {str(name): value for name, value in data.items()}

@@ -39,7 +39,12 @@ class LostWrite(_Once):
         if self._opportunities[name] < STRIKES_AT:
             step = await self._store.do(get(PREFIX + name))
             if not step.kvs and self._strikes(name):
-                defaults = {"name": name, "metadata": {}, "lease": None, "revision": step.revision}
+                defaults: dict[str, object] = {
+                    "name": name,
+                    "metadata": {},
+                    "lease": None,
+                    "revision": step.revision,
+                }
                 return Answer(201, {**defaults, **arguments.body})
         return await super().register(arguments)
 

@@ -299,7 +299,7 @@ def aligned(table: Sequence[Sequence[str]], width: int, room: int) -> list[str]:
         if not parts or sum(widths[own] + len(GAP) for own in parts[-1]) + widths[place] > width:
             parts.append([0])
         parts[-1].append(place)
-    wrapped = list(map(textwrap.wrap, titles, widths))
+    wrapped = list(map(textwrap.wrap, titles, widths, strict=True))
     height = max(map(len, wrapped))
     head = list(zip(*([""] * (height - len(lines)) + lines for lines in wrapped), strict=True))
     blocks = []

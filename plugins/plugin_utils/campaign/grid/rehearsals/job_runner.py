@@ -7,7 +7,7 @@ from __future__ import annotations
 import time
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from typing import Any, TypeVar
+from typing import Any
 
 from pydantic import BaseModel, ValidationError
 
@@ -28,7 +28,6 @@ AFTER_JOB_S = 0.5
 """A pause, which keeps the last calls and the outage of a job apart from those of the next."""
 IDLE_WATCH_S = 16.0
 """After a job's first call to some outside host, this pause shows whether an agent makes that call anyway."""
-Model = TypeVar("Model", bound=BaseModel)
 
 
 class Stopped(Exception):
@@ -65,7 +64,9 @@ class JobRunner:
         if self.rehearsing.must_stop():
             raise Stopped("it was interrupted")
 
-    def ask(self, host: str, task: str, arguments: Mapping[str, Any], model: type[Model]) -> Model:
+    def ask[Model: BaseModel](
+        self, host: str, task: str, arguments: Mapping[str, Any], model: type[Model]
+    ) -> Model:
         """Return a host's answer; raises Stopped without one."""
         answer = self.rehearsing.hosts.by_name[host].ask_in_turn(task, arguments, ANSWER_S)
         if problem := problem_of(answer):
