@@ -1,0 +1,30 @@
+---
+bugfixes:
+  - A challenge is asked where its name leads. A standby passed although the floating address did not have its token.
+  - A crashed unit with a ``RestartSec`` above 15 s is judged by the time that it takes, and is no longer inconclusive.
+  - A cron job no longer passes if its schedule never fires, or if nothing starts its folder.
+  - A plain ``visudo -c`` succeeds on a twin's hosts.
+  - A service that exits while Docker is still starting its containers after a fault is no longer reported as crashing by itself.
+  - A silent test that says no, as in ``grep -q ... && alert``, is no longer a finding. A job that a standby skips passes if a peer has run it.
+  - A stored finding with ``max_in_flight`` runs with as many connections as when it was found, and is not refused if that limit is small.
+  - A unit that has failed after the deployment again names the task that wrote its file.
+  - Before Ansible 2.19, a made-up secret has fields without ``from_json``, as a real one in JSON has.
+  - Docker's containers are also found under ``userns-remap``.
+  - If the only hosts have ``ansible_connection=local``, ``testbed new`` names that as the reason for its refusal.
+  - If the unit podman-restart covers ``unless-stopped``, but is not enabled, the diagnosis names the unit and not the policy.
+  - The finding for a certificate names the task that has ordered that certificate.
+  - The hosts of a new twin have ``dbus-user-session``, so the timers of lingering users are checked.
+  - The scenario ``foundation_memory_pressure_and_a_partition`` no longer fails if etcd's leader happens to be a slow node.
+  - acme.sh, a renewer in a second container, and Postfix without a hook no longer fail the cell ``certificates renewed`` when they are correct.
+  - lego's random sleep, and the layers in Docker's containerd store, no longer leave a certificate unchecked.
+minor_changes:
+  - A certificate that can expire between two runs of its job is a finding.
+  - A port that was filtered after the deployment, and is open after a boot, is a finding of the cell ``cold start``.
+  - Each program under supervisor is a row of the grid, such as ``worker.supervisor``. Findings name its setting, its task and its log, and offer a fix.
+  - Each service of a lingering user is a row of the grid, such as ``web.app.user``.
+  - If a host redirects a port, as from 80 to 8080, ``testbed up`` proposes the outer one as the load.
+  - If only a restart of its server has renewed a certificate, the grid says that the server's timer is not tested.
+  - The grid finds a job that starts in every minute of one hour, a file that logrotate ignores, and a service that still writes to a deleted log.
+  - The cell ``scheduled jobs`` traces each job's processes. It finds a missing command, and a failure in a pipe or in the background, and quotes its message.
+  - The jobs in ``/etc/anacrontab`` run too.
+  - The stand-in for certificates offers Let's Encrypt's profiles, with their lifetimes.
