@@ -27,7 +27,7 @@ from .options import (
     with_yes,
 )
 from .playing import needs_ansible, play
-lazy from ...cluster.hosts import STATE_DIR
+lazy from ...cluster import hosts
 lazy from ..machine import free_caches, remove_lab, show_machine
 lazy from ..status import show_map, show_status
 
@@ -194,7 +194,7 @@ def _on_this_machine(work: Callable[[Path], int | None]) -> NoReturn:
     """Do some work on the folder with this machine's labs, and exit with its status."""
     require_root_for_labs()
     try:
-        sys.exit(work(Path(STATE_DIR)))
+        sys.exit(work(Path(hosts.STATE_DIR)))
     except (LabError, OSError) as error:
         click.echo(error, err=True)
         sys.exit(ExitStatus.TESTBED_FAILED)
