@@ -14,11 +14,17 @@
         version: "{{ lookup('ansible.builtin.env', 'EARLIER_RELEASE') }}"
         force: true
 
+    - name: Install the Python libraries and the Ansible of that release
+      ansible.builtin.command:
+        chdir: "{{ earlier }}"
+        argv: [bin/setup, run]
+      changed_when: true
+
     - name: Create the lab, run a scenario, write data and start faults
       ansible.builtin.command:
         chdir: "{{ earlier }}"
         argv:
-          - ansible-playbook
+          - .venv/bin/ansible-playbook
           - --inventory={{ lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_DIRECTORY') }}/cluster.yml
           - --extra-vars=testbed_runs_dir={{ testbed_runs_dir }}
           - --extra-vars=scenario={{ earlier }}/tests/integration/scenarios/minority.yml
@@ -27,6 +33,7 @@
           - playbooks/run.yml
           - "{{ playbook_dir }}/leave_faults.yml"
       environment:
+        PATH: "{{ earlier }}/.venv/bin:{{ lookup('ansible.builtin.env', 'PATH') }}"
         ANSIBLE_CONFIG: "{{ earlier }}/ansible.cfg"
         ANSIBLE_COLLECTIONS_PATH: "{{ earlier }}/.collections"
       changed_when: true

@@ -21,7 +21,12 @@ from pathlib import Path
 import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.lab import cgroup
 from ansible_collections.foundation.testbed.plugins.module_utils.values import parse_duration
-from ansible_collections.foundation.testbed.tests.bench.overhead import HERE, ROOT, check_out_earlier
+from ansible_collections.foundation.testbed.tests.bench.overhead import (
+    HERE,
+    PROGRAMS,
+    ROOT,
+    check_out_earlier,
+)
 
 EARLIER = "5ee32e94"
 TIMERS = {"etcd_pre_vote": True, "etcd_heartbeat_interval_ms": 20, "etcd_election_timeout_ms": 200}
@@ -56,7 +61,7 @@ class Side:
         given = (f"--extra-vars={name}={value}" for name, value in variables.items())
         collections = str(self.checkout / ".collections")
         done = subprocess.run(
-            ["ansible-playbook", "-i", self.folder / "cluster.yml", path, *given],
+            [self.checkout / PROGRAMS / "ansible-playbook", "-i", self.folder / "cluster.yml", path, *given],
             env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": collections, "PYTHONPATH": collections},
             cwd=self.checkout, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False,
         )  # fmt: skip

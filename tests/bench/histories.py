@@ -11,7 +11,6 @@ import os
 import random
 import re
 import subprocess
-import sys
 import tempfile
 import time
 from collections import defaultdict
@@ -21,7 +20,12 @@ from typing import Any
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.linearizable import Linearizability
 from ansible_collections.foundation.testbed.plugins.plugin_utils.histories.file import read_any
-from ansible_collections.foundation.testbed.tests.bench.overhead import EARLIER, ROOT, check_out_earlier
+from ansible_collections.foundation.testbed.tests.bench.overhead import (
+    EARLIER,
+    PROGRAMS,
+    ROOT,
+    check_out_earlier,
+)
 
 CLIENTS = 10
 CHECK = """
@@ -96,7 +100,7 @@ def edn_lines(served: Served) -> Iterator[str]:
 
 def cost(checkout: Path, history: Path) -> tuple[float, float]:
     """Return the CPU seconds of a check with its report, and the peak memory of its largest process in MB."""
-    command = [sys.executable, "-c", CHECK, str(history), str(history.with_name("runs"))]
+    command = [checkout / PROGRAMS / "python", "-c", CHECK, str(history), str(history.with_name("runs"))]
     env = {**os.environ, "PYTHONPATH": str(checkout / ".collections")}
     with subprocess.Popen(command, env=env, stdout=subprocess.DEVNULL) as process:
         _, status, usage = os.wait4(process.pid, 0)

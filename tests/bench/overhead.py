@@ -18,6 +18,8 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.cgroup impo
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
+PROGRAMS = ".venv/bin"
+"""Each checkout has the Python and the Ansible of its release."""
 EARLIER, ROUNDS, DURATION_S, REPEATS = "4614d57", 5, 5, 5
 HOSTS = ("n1", "n2", "n3", "n4", "n5", "observer1")
 SCENARIO = {
@@ -44,7 +46,8 @@ class Release:
     def play(self, playbook: str, *variables: str) -> None:
         """Run a playbook that must succeed."""
         given = (f"testbed_runs_dir={self.folder}/runs", f"scenario={self.folder}/short.yml", *variables)
-        command = ["ansible-playbook", "-i", str(self.folder / "cluster.yml"), f"playbooks/{playbook}.yml"]
+        program = str(self.checkout / PROGRAMS / "ansible-playbook")
+        command = [program, "-i", str(self.folder / "cluster.yml"), f"playbooks/{playbook}.yml"]
         collections = str(self.checkout / ".collections")
         done = subprocess.run(
             [*command, *(f"--extra-vars={each}" for each in given)],
@@ -81,9 +84,10 @@ def report(what: str, earlier: list[tuple[float, float]], present: list[tuple[fl
 
 
 def check_out_earlier(work: Path, commit: str = EARLIER) -> Path:
-    """Return a new checkout of an earlier release in a folder."""
+    """Return a new checkout of an earlier release in a folder, with its own `PROGRAMS`."""
     subprocess.run(["git", "clone", "--quiet", "--no-checkout", ROOT, work / commit], check=True)
     subprocess.run(["git", "-C", work / commit, "checkout", "--quiet", commit], check=True)
+    subprocess.run([work / commit / "bin/setup", "run"], check=True)
     return work / commit
 
 

@@ -11,7 +11,6 @@ import json
 import os
 import statistics
 import subprocess
-import sys
 import tempfile
 from pathlib import Path
 
@@ -29,6 +28,7 @@ def check_out(commit: str, folder: Path) -> Path:
     root.mkdir(parents=True)
     archive = subprocess.run(["git", "archive", commit], cwd=ROOT, check=True, capture_output=True).stdout
     subprocess.run(["tar", "-x", "-C", root], input=archive, check=True)
+    subprocess.run([root / "bin/setup", "run"], check=True)
     return root
 
 
@@ -48,7 +48,8 @@ def measure(root: Path, collections: Path, folder: Path) -> float:
     paths = dict.fromkeys(("PYTHONPATH", "ANSIBLE_COLLECTIONS_PATH"), str(collections))
 
     def testbed(*arguments: str, check: bool = True) -> None:
-        words = [sys.executable, "-m", command.__name__, *arguments, "-i", str(root / "inventories/mabeam")]
+        python = root / ".venv/bin/python"
+        words = [python, "-m", command.__name__, *arguments, "-i", root / "inventories/mabeam"]
         subprocess.run(words, cwd=folder, env=os.environ | paths, check=check, stdout=subprocess.DEVNULL)
 
     costs_ms = []
