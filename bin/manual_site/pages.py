@@ -69,7 +69,8 @@ class Pages:
         if source.suffix == ".md":
             return from_github(LINK.sub(lambda match: self._rewrite(source, match), text))
         if source.suffix == ".rst":
-            parts = publish_parts(text, writer_name="html", settings_overrides={"initial_header_level": 2})
+            settings = {"initial_header_level": 2, "toc_backlinks": False}
+            parts = publish_parts(text, writer="html", settings_overrides=settings)
             return f"{NOT_SEARCHED}# {parts['title']}\n\n{parts['body']}"
         fence = "```" + max(re.findall("`*", text))
         language = {".yml": "yaml"}.get(source.suffix, source.suffix[1:])
