@@ -45,8 +45,7 @@ def long_sleep_s(command: str) -> int:
 
 def find_loops(check: bool, paths: list[str], servers: list[str]) -> dict[str, Any]:
     """Describe the units that may renew the certificate in some files, and those of its `servers`."""
-    writers = [one.unit for one in engine_containers.running() if _has_any(one.writes_to, paths)]
-    renewers = dict.fromkeys([*writers, *_units_with_client_loop()])
+    renewers = renewing_units(paths, engine_containers.running(), _units_with_client_loop())
     loops = []
     for unit in dict.fromkeys([*renewers, *servers]):
         processes = list(of_units([unit]))
@@ -54,6 +53,18 @@ def find_loops(check: bool, paths: list[str], servers: list[str]) -> dict[str, A
         has_cron = any(process.name in SCHEDULERS for process in processes)
         loops.append({"unit": unit, "may_renew": unit in renewers, "sleep_s": sleep_s, "has_cron": has_cron})
     return {"loops": loops}
+
+
+def renewing_units(
+    paths: Sequence[str], containers: Sequence[engine_containers.Container], with_client_loop: Sequence[str]
+) -> list[str]:
+    """Return the containers that can write some files, and the units with a client's loop that may do so.
+
+    A container reaches only its mounts, unless one of them is the socket of its engine.
+    """
+    writers = [one.unit for one in containers if _has_any(one.writes_to, paths)]
+    confined = {one.unit for one in containers if not one.controls_engine}
+    return list(dict.fromkeys([*writers, *(unit for unit in with_client_loop if unit not in confined)]))
 
 
 def _has_any(mounts: Sequence[str], paths: Sequence[str]) -> bool:

@@ -30,6 +30,7 @@ DOCKER = "docker"
 PODMAN = "podman"
 STARTERS = {DOCKER: "docker.service", PODMAN: "podman-restart.service"}
 """The unit that starts an engine's containers at boot."""
+ENGINE_SOCKETS = ("/docker.sock", "/podman.sock")
 PROC = Path("/proc")
 DOCKER_ROOT = Path("/var/lib/docker")
 DOCKER_SETTINGS = Path("/etc/docker/daemon.json")
@@ -110,6 +111,8 @@ class Container:
     published: Sequence[Published] = ()
     writes_to: Sequence[str] = ()
     """The host's paths that it has mounted for writing."""
+    controls_engine: bool = False
+    """Whether it has mounted the socket of an engine, which takes commands even if that is read-only."""
 
     @property
     def unit(self) -> str:
@@ -211,6 +214,7 @@ def parse_container(engine: str, record: Mapping[str, Any]) -> Container:
         ],
         published=list(dict.fromkeys(_published(settings.get("Ports") or {}))),
         writes_to=list(filter(None, (_source(mount, record) for mount in mounts if mount.get("RW")))),
+        controls_engine=any(_source(mount, record).endswith(ENGINE_SOCKETS) for mount in mounts),
     )
 
 

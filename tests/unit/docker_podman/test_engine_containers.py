@@ -76,6 +76,7 @@ def docker(tmp_path, monkeypatch):
                     **{f"com.docker.compose.{key}": labels[key] for key in labels},
                 },
             },
+            "MountPoints": {"/run/engine": {"Source": "/var/run/docker.sock", "RW": False}},
             "NetworkSettings": {
                 "Ports": {
                     "80/tcp": [
@@ -98,6 +99,12 @@ def process(pid, group, *words):
     (folder / "cmdline").write_text("\0".join(words))
     (folder / "cwd").symlink_to("/")
     return folder
+
+
+def test_a_read_only_socket_lets_a_container_control_its_engine(docker):
+    docker()
+    (container,) = engine_containers.containers()
+    assert (container.controls_engine, container.writes_to) == (True, [])
 
 
 def test_a_container_is_read_without_its_environment_and_its_other_labels(docker):

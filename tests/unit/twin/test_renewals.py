@@ -16,8 +16,12 @@ from ansible_collections.foundation.testbed.plugins.module_utils.agent.certifica
     certificates_in,
     with_replaced,
 )
-from ansible_collections.foundation.testbed.plugins.module_utils.agent.sleeping_loops import long_sleep_s
+from ansible_collections.foundation.testbed.plugins.module_utils.agent.sleeping_loops import (
+    long_sleep_s,
+    renewing_units,
+)
 from ansible_collections.foundation.testbed.plugins.module_utils.jobs.gaps import calendar_gap_s, span_s
+from ansible_collections.foundation.testbed.plugins.module_utils.linux.engine_containers import Container
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.grid.rehearsals.certificates import (  # noqa: E501
     Certificates,
     Port,
@@ -299,6 +303,21 @@ def test_the_time_of_acme_sh_moves_with_its_certificate_and_back(tmp_path):
     assert settings.read_text() == text.replace("1800000000", "1799999000")
     move_renewal(tmp_path / "shop.test.cer", -1000)
     assert settings.read_text() == text
+
+
+@pytest.mark.parametrize(
+    ("mount", "loops", "renewers"),
+    [
+        ("/srv/shop", [], ["box.docker.service"]),
+        ("/srv/blog", ["box.docker.service"], []),
+        ("/run/docker.sock", ["box.docker.service"], ["box.docker.service"]),
+        ("/run/docker.sock", [], []),
+        ("/srv/blog", ["renew.service"], ["renew.service"]),
+    ],
+)
+def test_a_loop_in_a_container_may_renew_only_what_it_can_reach(mount, loops, renewers):
+    container = Container("docker", "1", "box", writes_to=[mount], controls_engine=mount.endswith(".sock"))
+    assert renewing_units(["/srv/shop/cert.pem"], [container], loops) == renewers
 
 
 @given(st.integers(0, 10**6), st.sampled_from([("", 1), ("s", 1), ("m", 60), ("h", 3600), ("d", 86400)]))

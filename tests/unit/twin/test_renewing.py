@@ -153,6 +153,7 @@ class Site:
         ({"renewer_sleep_s": 60 * DAY_S}, "failed", "60 days"),
         ({"agent_at_start": "Caddy"}, "passed", "restart of nginx"),
         ({"agent_at_start": "certbot"}, "failed", "restart"),
+        ({"agent_at_start": "CertbotACMEClient/2.1.0 Authenticator/nginx"}, "failed", "restart"),
         ({}, "failed", "no job ordered"),
     ],
 )

@@ -23,8 +23,11 @@ from .renewers import Loop, Renewer
 from .site_jobs import JobRun, places_of
 from .steps import StepResult
 
-RENEWS_ITSELF = re.compile(r"(?i)caddy|certmagic|traefik|mod_md|nginx|angie")
-"""The User-Agents of servers that renew by a timer of their own, which only a restart brings forward."""
+RENEWS_ITSELF = re.compile(r"(?i)^(?!certbot).*(caddy|certmagic|traefik|mod_md|nginx|angie)")
+"""The User-Agents of servers that renew by a timer of their own, which only a restart brings forward.
+
+That of certbot names its plugins, such as `nginx`.
+"""
 SHOWN = 3
 DAY_S = 86400
 _ARCHIVED = re.compile(r"/archive/|/backup/|-\d{9,}\.")
