@@ -11,6 +11,7 @@ from __future__ import annotations
 import re
 import signal
 from collections.abc import Iterator, Sequence
+from itertools import takewhile
 from typing import NamedTuple, Optional
 
 from . import intentions
@@ -19,6 +20,10 @@ from .steps import Step
 NOT_STARTED = (126, 127)
 """The statuses of a shell, and of programs such as `nice`, for a command that they cannot run."""
 CRASHES = (signal.SIGSEGV, signal.SIGBUS, signal.SIGILL, signal.SIGFPE, signal.SIGABRT)
+LOOKERS = ("ls", "stat")
+"""With its errors silenced, such a program only asks whether a file exists."""
+NARRATORS = ("run-parts", "time")
+"""These report on any command after it, and pass its status on."""
 _NOT_FOUND_BY_DASH = re.compile(r"(?m)^.*?: \d+: (?:eval: )?([^:\n]+): (?:not found|Permission denied)$")
 _NOT_STARTED = re.compile(r"""[:'\u2018] ?([^\s:'\u2018\u2019]+)['\u2019]?: [^:]+$""")
 _TROUBLE = re.compile(r"(?i)error|fail|fatal|cannot|could not|unable")
@@ -41,13 +46,21 @@ def hidden_failures(root: Step) -> Iterator[Failure]:
         if step.name == "logrotate" and step.status == 0:
             yield from _skipped_rotations(step)
         for place, child in enumerate(step.children):
-            if not _has_failed_by_itself(child) or intentions.waives(step.source or "", child.program):
-                continue
-            if readers := _readers(child, step.children[place + 1 :]):
-                if _is_lost_in_pipe(step, child, readers):
-                    yield from _with_message(child, "in a pipe")
-            elif child.is_in_background and not intentions.sees_into_background(step.source or ""):
-                yield from _with_message(child, "in the background", counts_output=True)
+            for failure in _unseen_failure(step, place):
+                if not intentions.waives(step.source or "", child.program, child.called.arguments):
+                    yield failure
+
+
+def _unseen_failure(step: Step, place: int) -> Iterator[Failure]:
+    """Yield the failure of one child of a step, if its status is lost in a pipe or in the background."""
+    child = step.children[place]
+    if not _has_failed_by_itself(child) or _only_looks(child):
+        return
+    if readers := _readers(child, step.children[place + 1 :]):
+        if _is_lost_in_pipe(step, child, readers):
+            yield from _with_message(child, "in a pipe", _printed_trouble(child))
+    elif child.is_in_background and not intentions.sees_into_background(step.source or ""):
+        yield from _with_message(child, "in the background", _printed(child))
 
 
 def message_of(step: Step) -> str:
@@ -62,6 +75,27 @@ def message_of(step: Step) -> str:
     return (of_children or step.message) if has_last_failed else (step.message or of_children)
 
 
+def _printed(step: Step) -> str:
+    return "".join(one.printed for one in step.walk() if one.status).strip()
+
+
+def _printed_trouble(part: Step) -> str:
+    """Return the last line of a part of a pipe if that is a message, as with `backup | logger`, not data."""
+    line = _printed(part).rpartition("\n")[2]
+    return line if " " in line and _TROUBLE.search(line) and part.program != "diff" else ""
+
+
+def _has_given_up(step: Step) -> bool:
+    """Return whether a step has ended with a complaint of its own, and not just with its last command."""
+    if step.source is None:
+        return step.has_last_word and step.name not in NARRATORS
+    return step.has_last_word and intentions.can_give_up(step.source)
+
+
+def _only_looks(command: Step) -> bool:
+    return command.is_silenced and command.program in LOOKERS
+
+
 def was_told_no(step: Step) -> bool:
     """Return whether a step has failed only because a silent test before `&&` has said no."""
     while step.status:
@@ -69,11 +103,31 @@ def was_told_no(step: Step) -> bool:
         if last is None:  # a test that is built into the shell, if any
             is_quiet_no = step.status == 1 and not step.errors
             return is_quiet_no and intentions.ends_with_own_test(step.source or "")
+        if _has_given_up(step):
+            return False
         is_condition = last.is_command and intentions.is_condition(step.source or "", last.program)
-        if is_condition and _is_silent_test(step, last):
+        if is_condition and (_only_looks(last) or _is_silent_test(step, last)):
             return True
         step = last
     return False
+
+
+def has_found_nothing(step: Step) -> bool:
+    """Return whether a step has failed only because a last `grep` has let no line through.
+
+    That is how a job keeps cron from sending mail: `backup 2>&1 | grep -v harmless`.
+    """
+    while step.status == 1 and step.children and not _has_given_up(step):
+        *earlier, last = step.children
+        if _is_empty_grep(last) and intentions.ends_with_filter(step.source or ""):
+            feeders = takewhile(lambda one: one.output_pipe, reversed(earlier))
+            return all(_is_empty_grep(one) or not _has_failed_by_itself(one) for one in feeders)
+        step = last
+    return False
+
+
+def _is_empty_grep(step: Step) -> bool:
+    return step.status == 1 and step.program.endswith("grep") and not message_of(step)
 
 
 def _is_silent_test(shell: Step, test: Step) -> bool:
@@ -97,17 +151,16 @@ def _has_failed_by_itself(step: Step) -> bool:
     return ending_signal not in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP, signal.SIGKILL)
 
 
-def _with_message(step: Step, place: str, counts_output: bool = False) -> Iterator[Failure]:
-    message = message_of(step)
-    if counts_output and not message:
-        message = "".join(one.printed for one in step.walk() if one.status).strip()
+def _with_message(step: Step, place: str, printed: str) -> Iterator[Failure]:
+    message = message_of(step) or printed
     if message or any(one.is_unheard for one in step.walk()):
         yield Failure(f"{step.program} fails {place}, where nothing sees its status {step.status}", message)
 
 
 def _is_lost_in_pipe(shell: Step, part: Step, readers: Sequence[Step]) -> bool:
     has_pipe_failed = readers[-1].status != 0
-    if has_pipe_failed or intentions.sees_into_pipes(shell.source or ""):
+    is_only_searched = readers[-1].program.endswith("grep") and not readers[-1].called.has_last_word
+    if has_pipe_failed or is_only_searched or intentions.sees_into_pipes(shell.source or ""):
         return False
     if not part.is_silenced:
         return True
@@ -143,8 +196,13 @@ def _missing_commands(step: Step) -> Iterator[Failure]:
         source = (shells[0].source or "") if shells else ""
         is_silenced = line in step.silenced or any(one.is_silenced for one in _up_to_script(step))
         is_probe = is_silenced and not intentions.ignores_result(source, name)
-        if not (is_probe or intentions.waives(source, name)):
+        if is_probe or intentions.waives(source, name):
+            continue
+        is_redirection = command.startswith("cannot ")  # as in `cannot create /var/log/job.log`
+        if not is_redirection:
             yield Failure(f"the command {command} cannot be started", line, command)
+        elif not intentions.asks_for_result(source, name):
+            yield Failure(f"its shell {command}", line)
 
 
 def _up_to_script(step: Step) -> Iterator[Step]:

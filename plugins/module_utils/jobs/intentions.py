@@ -9,9 +9,14 @@ that was seen.
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 
 _COMMENT = re.compile(r"(?m)(^|\s)#.*")
 _CONTINUATION = re.compile(r"\\\n|(?<=[|&])[ \t]*\n")
+_QUOTED = re.compile("'[^'\\n]*'" + '|"[^"\\n]*"')
+_WAIVER = r".*\|\|\s*((/usr)?(/bin/)?true|:|exit 0)(?![\w-])"
+_GREP = r"\b[efz]?grep\b"
+_WITHOUT_OUTPUT = re.compile(r"\s(-[A-Za-z]*q|--quiet|--silent)|(?<!2)>\s*/dev/null")
 
 
 def _statements(source: str) -> list[str]:
@@ -25,15 +30,31 @@ def _has_call(source: str, program: str, before: str = "", after: str = "") -> b
     return any(map(call.search, _statements(source)))
 
 
-def waives(source: str, program: str) -> bool:
-    """Return whether a statement with a program says that its failure does not matter."""
-    return _has_call(source, program, after=r".*\|\|\s*((/usr)?(/bin/)?true|:|exit 0)(?![\w-])")
+def waives(source: str, program: str, arguments: Sequence[str] = ()) -> bool:
+    """Return whether the statement with a program says that its failure does not matter.
+
+    If several statements name the program, those with the most of its `arguments` count.
+    """
+    calls = [statement for statement in _statements(source) if _has_call(statement, program)]
+    shared = [len(set(arguments) & set(re.split(r"""[\s"']+""", call))) for call in calls]
+    closest = [call for call, count in zip(calls, shared) if count == max(shared)]
+    return any(_has_call(call, program, after=_WAIVER) for call in closest)
+
+
+def asks_for_result(source: str, program: str) -> bool:
+    """Return whether a condition asks for the status or the output of a program."""
+    is_in_condition = _has_call(source, program, before=r"(\b(if|elif|while|until)\s|\$\(|`).*")
+    return is_in_condition or _has_call(source, program, after=r".*(&&|\|\|)")
 
 
 def ignores_result(source: str, program: str) -> bool:
-    """Return whether a program is called for its effect alone: no condition asks for its status or output."""
-    is_asked = _has_call(source, program, before=r"(\b(if|elif|while|until)\s|\$\(|`).*")
-    return _has_call(source, program) and not (is_asked or _has_call(source, program, after=r".*(&&|\|\|)"))
+    """Return whether a program is called for its effect alone."""
+    return _has_call(source, program) and not asks_for_result(source, program)
+
+
+def can_give_up(source: str) -> bool:
+    """Return whether a script has an `exit` of its own with a status that is not 0."""
+    return bool(re.search(r"\bexit +[1-9]", _COMMENT.sub("", source)))
 
 
 def is_condition(source: str, program: str) -> bool:
@@ -42,9 +63,18 @@ def is_condition(source: str, program: str) -> bool:
 
 
 def ends_with_own_test(source: str) -> bool:
-    """Return whether the last statement depends on a test that is built into the shell."""
+    """Return whether the last statement depends on a test of the shell itself, such as `[` or `!`."""
     last = "".join(_statements(source)[-1:])
-    return any(is_condition(last, test) for test in ("test", "[", "command", "type", "hash"))
+    return any(is_condition(last, test) for test in ("test", "[", "!", "command", "type", "hash"))
+
+
+def ends_with_filter(source: str) -> bool:
+    """Return whether the last command is a `grep` for its lines, and no earlier statement has another."""
+    statements = _statements(_QUOTED.sub("''", source))
+    command = re.search(rf"(^|\||&&)\s*[\w/]*{_GREP}[^|`)]*$", "".join(statements[-1:]))
+    if command is None or _WITHOUT_OUTPUT.search(command[0]) or "&&" in command[0].lstrip("&"):
+        return False
+    return not any(re.search(_GREP, statement) for statement in statements if statement != statements[-1])
 
 
 def sees_into_pipes(source: str) -> bool:

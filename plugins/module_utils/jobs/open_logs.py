@@ -13,9 +13,10 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import NamedTuple, Optional
 
-from ..linux import processes
+from ..linux import dpkg, processes
 
 ROTATIONS = Path("/etc/logrotate.d")
+PACKAGES = Path("/", dpkg.STATUS)
 _NAME_OF_A_LOG = re.compile(r"/logs?/|[._]log$")
 
 
@@ -90,3 +91,17 @@ def rotation_of(path: str) -> str:
             if any(fnmatchcase(path, word.strip("\"'")) for head in heads for word in head.split()):
                 return str(file)
     return ""
+
+
+def is_left_open_by_design(path: str) -> bool:
+    """Return whether a package's own, unchanged rotation of a log does not try to have it reopened.
+
+    Such a writer is expected to be idle. That of unattended-upgrades waits for the host's shutdown.
+    """
+    with contextlib.suppress(OSError):
+        if rotation := rotation_of(path):
+            content = Path(rotation).read_bytes()
+            has_script = re.search(rb"(?m)^\s*(postrotate|lastaction)\b", content)
+            status = PACKAGES.read_text(encoding="utf-8", errors="replace")
+            return not has_script and dpkg.is_as_shipped(status, rotation, content)
+    return False

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Optional
 
@@ -22,6 +22,8 @@ class Step:
     children: list[Step] = field(default_factory=list)
     source: Optional[str] = None
     """The arguments and the script of a shell; None for any other program."""
+    arguments: Sequence[str] = ()
+    """Those of a program, without its name. They may hold a password, so they are never reported."""
     status: Optional[int] = None
     """None while it runs, and negative after a signal."""
     errors: str = ""
@@ -30,6 +32,8 @@ class Step:
     """A part of what it has written to its standard output."""
     prints_to_errors: bool = False
     """Whether both led to the same place, as with `echo ... >&2`."""
+    has_last_word: bool = False
+    """Whether it has written to either of them since it began its last child."""
     silenced: str = ""
     """The errors that a shell has written itself, but has sent to /dev/null for just one command."""
     input_pipe: str = ""
@@ -61,12 +65,18 @@ class Step:
         return self.is_shell and self.parent is not None and self.source is self.parent.source
 
     @property
+    def called(self) -> Step:
+        """The program that a shell has called with this command; itself if it is no command."""
+        return self.children[-1].called if self.is_command and self.children else self
+
+    @property
     def program(self) -> str:
         """The name by which its shell has called it."""
-        return self.children[-1].program if self.is_command and self.children else self.name
+        return self.called.name
 
     def begin_child(self, name: str, source: Optional[str]) -> Step:
         """Add a child, and return it."""
+        self.has_last_word = False
         self.children.append(Step(name, self, source=source))
         return self.children[-1]
 

@@ -23,6 +23,7 @@ FIRST_SAVED_DESCRIPTOR = 10
 """A shell keeps a descriptor here or above while a command has another in its place."""
 SHELLS = ("sh", "dash", "bash", "ash", "ksh", "ksh93", "mksh", "zsh")
 MAX_TEXT = 2**12
+MAX_ARGUMENTS = 20
 MAX_STOPS = 60_000
 """Each system call stops a process twice. After so many it runs freely, so that a long job stays fast."""
 IGNORED_IN_BACKGROUND = 1 << signal.SIGINT - 1 | 1 << signal.SIGQUIT - 1
@@ -174,6 +175,7 @@ def _begin_program(process: _Process) -> None:
     name = next((name for name in names if is_cut and name.startswith(short_name)), short_name)
     source = _source_of(process.pid, arguments) if _program_of(process.pid) in SHELLS else None
     process.steps.append(process.steps[-1].begin_child(name, source))
+    process.steps[-1].arguments = arguments[1 : MAX_ARGUMENTS + 1]
     process.redirections = 0
     process.stops = 0
 
@@ -227,6 +229,7 @@ def _at_call(process: _Process, thread: int) -> None:
 def _at_write(process: _Process, thread: int, call: tuple[int, ...]) -> None:
     step = process.steps[-1]
     descriptor = call[1]
+    step.has_last_word |= descriptor in (STDOUT, STDERR)
     if descriptor == STDERR:
         text = _written(thread, call)
         if _is_silenced(process):

@@ -49,6 +49,7 @@ class Seen(NamedTuple):
     message: str = ""
     """What the process that has failed has said."""
     was_told_no: bool = False
+    has_found_nothing: bool = False
     flaw: str = ""
     doubt: str = ""
     """Why a status of 0 is not enough."""
@@ -106,9 +107,12 @@ def _result() -> Optional[Seen]:
 def with_seen(state: JobState, seen: Seen, ignores_status: bool) -> JobState:
     """Add what was seen to the state of a job that has ended. Pure.
 
-    cron `ignores_status`, so its jobs may end with a test that says no. systemd marks such a unit as failed.
+    cron `ignores_status`, so its jobs may end with a test that says no, or with a `grep` that finds nothing.
+    systemd marks such a unit as failed.
     """
     state = state._replace(flaw=seen.flaw, missing=seen.missing)
+    if ignores_status and seen.has_found_nothing:
+        state = state._replace(status=0)
     is_skipped = ignores_status and seen.was_told_no
     if seen.hidden and (is_skipped or not state.status):
         return state._replace(status=0, hidden=seen.hidden, output=seen.message)
@@ -182,13 +186,19 @@ def judge(roots: Sequence[Step], left_behind: Sequence[Step]) -> Seen:
     found.sort(key=lambda failure: not failure.missing)  # that is the cause of the others
     certain = next((failure for failure in found if failure.message), None)
     failed = next((root for root in reversed(roots) if root.status), None)
-    was_told_no = failed is not None and failures.was_told_no(failed)
-    message = failures.message_of(failed) if failed else ""
+    seen = Seen()
+    if failed:
+        seen = Seen(
+            message=failures.message_of(failed),
+            was_told_no=failures.was_told_no(failed),
+            has_found_nothing=failures.has_found_nothing(failed),
+        )
     if certain:
-        return Seen(certain.clause, certain.missing, f"{certain.message}\n{message}".strip(), was_told_no)
+        message = f"{certain.message}\n{seen.message}".strip()
+        return seen._replace(hidden=certain.clause, missing=certain.missing, message=message)
     doubts = [f"{failure.clause}, but it ran too long for its message to be heard" for failure in found]
     doubts += [f"{step.program} still runs in the background" for step in left_behind]
-    return Seen(message=message, was_told_no=was_told_no, doubt=doubts[0] if doubts else "")
+    return seen._replace(doubt=doubts[0] if doubts else "")
 
 
 def with_stray_logs(seen: Seen, strays: Sequence[open_logs.StrayLog]) -> Seen:
@@ -199,6 +209,6 @@ def with_stray_logs(seen: Seen, strays: Sequence[open_logs.StrayLog]) -> Seen:
             advice = f"; {rotation} needs copytruncate, or a postrotate that makes it reopen the log"
             flaw = f"deletes {log.path}, but {log.writer} still writes to it, so those lines are lost"
             return seen._replace(flaw=flaw + advice if rotation else flaw)
-        if is_deleted or has_grown:
+        if has_grown or (is_deleted and not open_logs.is_left_open_by_design(log.path)):
             seen = seen._replace(doubt=seen.doubt or f"{log.writer} has not yet reopened {log.path}")
     return seen

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import re
 
 # Relative to the root of a file system.
@@ -20,3 +21,8 @@ def installed_packages(status: str) -> frozenset[str]:
 def package_name(package: str) -> str:
     """Return a package's name without version, suite or architecture."""
     return re.split(r"[ =/:]", package.strip())[0]
+
+
+def is_as_shipped(status: str, path: str, content: bytes) -> bool:
+    """Return whether dpkg's status file lists a file of settings with this very content."""
+    return f"\n {path} {hashlib.md5(content, usedforsecurity=False).hexdigest()}\n" in status

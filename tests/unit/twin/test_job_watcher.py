@@ -11,7 +11,8 @@ import sys
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.jobs import intentions
 from ansible_collections.foundation.testbed.plugins.module_utils.jobs.job import JobState
-from ansible_collections.foundation.testbed.plugins.module_utils.jobs.watching import Seen, with_seen
+from ansible_collections.foundation.testbed.plugins.module_utils.jobs.steps import Step
+from ansible_collections.foundation.testbed.plugins.module_utils.jobs.watching import Seen, judge, with_seen
 from ansible_collections.foundation.testbed.plugins.module_utils.tracing import ptrace
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -19,7 +20,7 @@ from hypothesis import strategies as st
 # Runs in a process of its own, as a tracer waits for any child. A shell stands in for the service manager.
 WATCH = """
 import json, os, pathlib, subprocess, sys
-from ansible_collections.foundation.testbed.plugins.module_utils.jobs import watcher, watching
+from ansible_collections.foundation.testbed.plugins.module_utils.jobs import steps, watcher, watching
 from ansible_collections.foundation.testbed.plugins.module_utils.tracing import ptrace
 group = pathlib.Path("/proc/self/cgroup").read_text().split()[0].rpartition("/")[2]
 for command in json.loads(sys.argv[2]):
@@ -32,6 +33,7 @@ for command in json.loads(sys.argv[2]):
     while not own.roots or own.running():
         for event in ptrace.wait():
             own.handle(*event)
+    own.roots[0].parent = steps.Step("shell", source="", status=0)  # the script that cron starts for a job
     print(json.dumps([own.roots[0].status, watching.judge(own.roots, [])]))
 """
 SCRIPTS = {
@@ -41,7 +43,12 @@ SCRIPTS = {
     "logs-itself": "echo no space > own.log; exit 1",
     "dumps": "cat /no/db | gzip > dump.gz\necho done",
     "tidies": "ls /no/*.old 2>/dev/null | xargs -r rm",
+    "filters": "echo start\necho harmless 2>&1 | grep -v harmless",
+    "aborts": "set -e\ngrep needed /dev/null\necho harmless | grep -v harmless",
     "alerts": "echo looking\ngrep -q nothing /dev/null && echo alert",
+    "echoes": "echo 'ERROR: no database'; exit 1",
+    "waives-another": "cat /no/lock || true\ncat /no/db | gzip > dump.gz",
+    "waives-its-own": "cat /etc/passwd | gzip > dump.gz\ncat /no/db | cat || true",
 }
 HIDDEN = {
     "cat /no/db | gzip > dump.gz": "/no/db",
@@ -58,6 +65,11 @@ HIDDEN = {
     "no-such; echo done": "no-such",
     "no-such >/dev/null 2>&1; echo done": "no-such",
     "nice no-such; echo done": "no-such",
+    "no-such; echo harmless | grep -v harmless": "no-such",
+    "./waives-another": "/no/db",
+    "./echoes | cat": "no database",
+    "perl -e 'print qq(the backup has failed); exit 1' 2>&1 | cat": "has failed",
+    "./broken 2>&1 | grep index": "cannot open the index",
 }
 PASSED = [
     "echo fine | gzip > dump.gz",
@@ -76,6 +88,15 @@ PASSED = [
     "./broken & wait $! || echo handled",
     "(echo started >&2; exec sleep 9) & kill $!",
     "echo later >&2 &",
+    "echo harmless 2>&1 | grep -v harmless",
+    "cd / && echo a | grep -Ev 'a|b;c' | grep -v d",
+    "grep ERROR /dev/null",
+    "./filters",
+    "./waives-its-own",
+    "echo an error | diff - /dev/null | cat",
+    "perl -e 'print qq(failed); exit 3' | cat",
+    "ls /no/*.old 2>/dev/null | wc -l > count",
+    "if cat /no/db 2>&1 | grep -q 'No such'; then echo create; fi",
     "perl -e 'system(q(no-such; exit $?)); exit 0'",
 ]
 SKIPPED = [
@@ -85,12 +106,30 @@ SKIPPED = [
     "expr 1 = 2 && echo backup",
     "[ $(date +%Y) = 1999 ] && echo backup",
     "./alerts",
+    "echo a | grep 10.0.0.9 && echo backup",
+    "./quiet && echo a | grep -v a",
+    "! grep -q root /etc/passwd && echo alert",
+    "ls /no/*.old >/dev/null 2>&1 && echo tidy",
+    "[ -d / ] || exit 1; echo looking; grep -q nothing /dev/null && echo alert",
+    "run-parts --exit-on-error --regex '^alerts$' .",
 ]
 FAILED = {
     "./quiet": "",
     "no-such >/dev/null 2>&1": "no-such",
     "cat /no/db | grep -q x && echo alert": "/no/db",
     "cd / && false": "",
+    "./broken 2>&1 | grep -v index": "",
+    "./quiet | grep -v a | grep -v b": "",
+    "echo a | grep -q done": "",
+    "echo a | grep done >/dev/null": "",
+    "grep ERROR /no/log": "/no/log",
+    "./aborts": "",
+    "ls /no/folder && echo backup": "/no/folder",
+    "! grep -q nothing /dev/null && ./broken": "cannot open the index",
+    "mountpoint -q /proc/self/fd && echo backup || { echo 'not mounted' >&2; exit 1; }": "not mounted",
+    "grep -q up /dev/null && exit 0; echo 'it is down'; exit 1": "it is down",
+    "perl -e 'system(q(echo a | grep b)) and warn qq(no b); exit 1'": "no b",
+    "perl -e 'system(q(grep -q b /dev/null && echo x)) and warn qq(no b); exit 1'": "no b",
     "./logs-itself && echo ping": "",
     "cd /no/folder && echo backup": "/no/folder",
     "./broken >/dev/null 2>&1 && echo ping": "cannot open the index",
@@ -140,8 +179,17 @@ def test_a_missing_command_is_named_as_the_cause_of_a_failed_pipe(states):
     assert states["no-such 2>&1 | cat"].missing == "no-such"
 
 
-def test_a_timer_that_ends_with_a_test_fails_as_systemd_says():
-    assert with_seen(JobState(status=1), Seen(was_told_no=True), ignores_status=False).status == 1
+@pytest.mark.parametrize("seen", [Seen(was_told_no=True), Seen(has_found_nothing=True)])
+def test_a_timer_that_ends_with_a_test_fails_as_systemd_says(seen):
+    assert with_seen(JobState(status=1), seen, ignores_status=False).status == 1
+
+
+@pytest.mark.parametrize(("ending", "is_hidden"), [("; echo done", True), (" || echo no right", False)])
+def test_a_file_that_the_shell_cannot_open_is_no_missing_command(ending, is_hidden):
+    errors = "/bin/sh: 1: cannot create /proc/sys/vm/drop_caches: Permission denied\n"
+    source = f"echo 3 > /proc/sys/vm/drop_caches{ending}"
+    seen = judge([Step("sh", source=source, status=0, errors=errors)], [])
+    assert (bool(seen.hidden), seen.missing) == (is_hidden, "")
 
 
 @settings(max_examples=50, derandomize=True)

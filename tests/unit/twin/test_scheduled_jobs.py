@@ -18,12 +18,14 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.grid.r
     job_items,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.grid.rehearsals.site_jobs import (
+    LONGEST_ERROR,
     Job,
     JobRun,
     batches,
     places_of,
     wanted_jobs,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.known_secrets import KnownSecrets
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.origins import Origin
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.outside_calls import OutsideCalls
 from hypothesis import given
@@ -187,6 +189,13 @@ def test_a_job_that_a_standby_skips_has_the_result_of_its_peer(of_peer, status):
 )
 def test_a_failed_job_is_quoted_with_its_first_and_last_error(output, quoted):
     assert JobRun(job=job(), has_ended=True, from_s=0, to_s=1, output=output).error_line == quoted
+
+
+def test_a_quoted_error_that_is_cut_within_a_secret_does_not_show_its_start():
+    secret = "s3cret-of-the-database"
+    output = f"error {'x' * (LONGEST_ERROR - 25)} {secret}\nerror 2"
+    quoted = JobRun(job=job(), has_ended=True, from_s=0, to_s=1, output=output).error_line
+    assert "s3cret" not in KnownSecrets.of([secret]).hide_in_quote(quoted)
 
 
 def test_a_job_gets_the_outside_calls_of_its_own_host_and_time_unless_they_happen_anyway():

@@ -14,6 +14,7 @@ from typing import Annotated, Any
 from pydantic import BaseModel, Field
 
 from ....diagnosis.places import first_few, origin_line
+from ....inputs.printable import printable
 from ....records.origins import Origin
 from ....records.site_map import Text
 
@@ -77,7 +78,8 @@ class JobRun(JobState):
         joined = re.sub(r":[ \t]*\n\s*", ": ", self.output)  # such a line only announces the next
         lines = [line.strip() for line in joined.splitlines() if line.strip()]
         errors = list(filter(_ERROR.search, lines)) or lines[-1:]
-        return " … ".join(dict.fromkeys(line[:LONGEST_ERROR] for line in (*errors[:1], *errors[-1:])))
+        ends = (*errors[:1], *errors[-1:])  # the mark of a cut lets the start of a secret be hidden too
+        return " … ".join(dict.fromkeys(printable(line, LONGEST_ERROR) for line in ends))
 
 
 def wanted_jobs(jobs: Iterable[Job], origins: Sequence[Origin]) -> list[Job]:
