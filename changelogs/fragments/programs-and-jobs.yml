@@ -18,7 +18,7 @@ bugfixes:
   - acme.sh, a renewer in a second container, and Postfix without a hook no longer fail the cell ``certificates renewed`` when they are correct.
   - lego's random sleep, and the layers in Docker's containerd store, no longer leave a certificate unchecked.
 minor_changes:
-  - A certificate that can expire between two runs of its job is a finding.
+  - A certificate that can expire between two runs of its job, or before a job reloads its server, is a finding.
   - A port that was filtered after the deployment, and is open after a boot, is a finding of the cell ``cold start``.
   - Each program under supervisor is a row of the grid, such as ``worker.supervisor``. Findings name its setting, its task and its log, and offer a fix.
   - Each service of a lingering user is a row of the grid, such as ``web.app.user``.

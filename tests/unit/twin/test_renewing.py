@@ -45,6 +45,8 @@ class Site:
     """It stands for the runner and for the stand-in. A job is its gap and its client's window, in days."""
 
     jobs: list = field(default_factory=list)
+    reloads: list = field(default_factory=list)
+    """The gaps of the jobs that only reload the server, in days."""
     has_hook: bool = True
     server: str = "nginx.service"
     renewer_sleep_s: int = 0
@@ -75,15 +77,19 @@ class Site:
             )
 
     def list_jobs(self):
+        jobs = [*self.jobs, *((gap, None) for gap in self.reloads)]
         return [
-            Job(host="web1", name=str(job), handle={"days": job}, mentions_acme=True) for job in self.jobs
+            Job(host="web1", name=str(job), handle={"days": job}, mentions_acme=bool(job[1])) for job in jobs
         ]
 
     def run_all(self, jobs, _limit_s):
         runs = []
         for job in jobs:
             from_s = time.time()
-            self.renew(job.handle["days"][1])
+            if job.mentions_acme:
+                self.renew(job.handle["days"][1])
+            else:
+                self.served = self.stored
             runs.append(JobRun(job=job, has_ended=True, status=0, from_s=from_s, to_s=time.time()))
         return runs
 
@@ -147,6 +153,11 @@ class Site:
         ({"jobs": [(92, 30), (1, 30)]}, "passed", ""),
         ({"jobs": [(92, 1000), (1, 30)]}, "passed", ""),
         ({"jobs": [(1, 30)], "has_hook": False}, "failed", "443"),
+        ({"jobs": [(1, 30)], "has_hook": False, "reloads": [366, 7]}, "passed", ""),
+        ({"jobs": [(1, 30)], "has_hook": False, "reloads": [366, 62]}, "not checked", "62 days"),
+        ({"jobs": [(1, 30)], "has_hook": False, "reloads": [366]}, "failed", "366 days"),
+        ({"jobs": [(1, 30)], "reloads": [366]}, "passed", ""),
+        ({"jobs": [(1, 30)], "has_hook": False, "reloads": [366], "server": "postfix.service"}, "passed", ""),
         ({"jobs": [(1, 30)], "has_hook": False, "server": "postfix@-.service"}, "passed", ""),
         ({"renewer_sleep_s": 43200, "has_hook": False, "server_sleep_s": 21600}, "passed", ""),
         ({"renewer_sleep_s": 43200, "has_hook": False}, "failed", "443"),

@@ -55,6 +55,8 @@ class Renewal:
     """The units that were restarted last, because nothing else had helped."""
     too_rare: Renewer | None = None
     """What has renewed it, but has left it alone when it would not have lasted until the next turn."""
+    rare_reload: Renewer | None = None
+    """The job that has put it on its ports, if that pauses for longer than the usual window for renewals."""
     obstacle: str = ""
     """Why its last step has not got a fair try."""
 
@@ -113,6 +115,8 @@ def renewal_item(renewal: Renewal, origins: Sequence[Origin]) -> Item:
     item = Item(name=name, status=Status.NOT_CHECKED, sentence="")
     if renewal.too_rare and not renewal.obstacle:
         return _too_rare(item, renewal, renewal.too_rare, origins)
+    if renewal.rare_reload and renewal.rare_reload.gap_s >= renewal.certificate.lifetime_s:
+        return _reloaded_too_rarely(item, renewal, renewal.rare_reload, origins)
     if renewal.is_done:
         if doubt := _doubt_in_renewal(renewal):
             return _with(item, sentence=f"{name} was renewed, but {doubt}.")
@@ -161,6 +165,26 @@ def _too_rare(item: Item, renewal: Renewal, renewer: Renewer, origins: Sequence[
     )
 
 
+def _reloaded_too_rarely(item: Item, renewal: Renewal, reload: Renewer, origins: Sequence[Origin]) -> Item:
+    name = renewal.certificate.name
+    lifetime = _days(renewal.certificate.lifetime_s)
+    where = places_of(reload.job, origins) if reload.job else []
+    return _with(
+        item,
+        status=Status.FAILED,
+        kind=Kind(name, Source.CERTIFICATE).key,
+        hosts=[reload.host],
+        title=f"{name} can expire before its server is reloaded",
+        sentence=f"{name} was renewed, but {_rare_reload_words(reload)}.",
+        why=[f"The certificate lasts only {lifetime}. Reload the server in a hook of the client."],
+        where=first_few([*where, *_places_of_client(renewal, origins)]),
+    )
+
+
+def _rare_reload_words(reload: Renewer) -> str:
+    return f"only {reload.name} reloads its server, and up to {_days(reload.gap_s)} lie between its runs"
+
+
 def _days(seconds: float) -> str:
     return counted(int(seconds // DAY_S), "day")
 
@@ -168,6 +192,8 @@ def _days(seconds: float) -> str:
 def _doubt_in_renewal(renewal: Renewal) -> str:
     if renewal.obstacle:
         return f"its schedule was not checked: {renewal.obstacle}"
+    if renewal.rare_reload:
+        return _rare_reload_words(renewal.rare_reload)
     if renewal.restarted and not renewal.has_timer_in([(loop.host, loop.unit) for loop in renewal.loops]):
         return f"only after a restart of {listed(renewal.restarted)}, in which no timer was seen"
     if not all(attempt.is_checked for attempt in renewal.issued):

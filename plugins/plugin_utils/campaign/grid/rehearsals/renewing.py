@@ -34,6 +34,8 @@ CLIENT_S = 600.0
 """The limit of a job that names a client. Some clients first sleep for up to eight minutes."""
 POSTFIX_IDLE_S = 110
 """Postfix ends a process that has been idle for 100 s."""
+USUAL_WINDOW = 1 / 3
+"""Clients renew a certificate when this part of its lifetime is left."""
 HTTPS_PORT = 443
 Certificate = Annotated[str, Field(max_length=2**15)]
 Path = Annotated[str, Field(max_length=4096)]
@@ -157,12 +159,32 @@ class Renewing:
         renewal.loops = self._find_loops(renewal.certificate)
         if not renewal.attempts:
             self._wake_renewers(renewal)
+        rare = self._rare_jobs(renewal, others)
         if not renewal.is_done:  # a job that copies the certificate may have come before the order
-            self._run_jobs(renewal, jobs if renewal.issued else others)
+            self._run_jobs(renewal, [job for job in jobs if job not in rare] if renewal.issued else others)
         if not renewal.attempts and self._restart_units(renewal) and not renewal.is_done:
             self._run_jobs(renewal, jobs)  # Apache serves what it has ordered only after a reload
         if renewal.issued:
             self._let_servers_reload(renewal)
+            self._run_rare_jobs(renewal, rare)
+
+    def _rare_jobs(self, renewal: Renewal, jobs: Sequence[Job]) -> list[Job]:
+        """Return the jobs that may come too late to reload the stale ports of a new certificate."""
+        if renewal.is_done or not renewal.issued:
+            return []
+        window_s = renewal.certificate.lifetime_s * USUAL_WINDOW
+        return sorted((job for job in jobs if self._gap_s(job) > window_s), key=self._gap_s)
+
+    def _run_rare_jobs(self, renewal: Renewal, jobs: Sequence[Job]) -> None:
+        """Run the most frequent first, and note the one after which no port is stale."""
+        for job in jobs:
+            if not renewal.is_done:
+                self._run_jobs(renewal, [job])
+                if renewal.is_done:
+                    renewal.rare_reload = self._as_renewer(job)
+
+    def _as_renewer(self, job: Job) -> Renewer:
+        return Renewer(f"{job.name} on {job.host}", job.host, self._gap_s(job), job)
 
     def _gap_s(self, job: Job) -> int:
         if (job.host, job.name) not in self._gaps_s:
@@ -245,10 +267,7 @@ class Renewing:
         Each client has its own idea of when one is due. So it gets one whose time just lasts until its next
         turn: if it leaves that alone, the certificate may expire.
         """
-        renewers = [
-            Renewer(f"{run.job.name} on {run.job.host}", run.job.host, self._gap_s(run.job), run.job)
-            for run in renewal.ordering_runs
-        ]
+        renewers = [self._as_renewer(run.job) for run in renewal.ordering_runs]
         if not (renewal.ordering_runs or renewal.step or renewal.restarted):
             renewers = [Renewer(loop.name, loop.host, loop.sleep_s) for loop in renewal.sleeping_renewers]
         rarest = rarest_needed(renewers)
