@@ -80,26 +80,45 @@ OF_HOSTS = {
     "late.example.org": ("failed", "62 days"),
     "mail.example.org": ("passed", "25"),
 }
-# Debian 13 has acme.sh 3.1.1, and a certbot that knows profiles.
+# Debian 13 has acme.sh 3.1.1, clients that know profiles, and a Docker that can keep layers in containerd.
 ON_DEBIAN_13 = r"""
-    - apt: {name: acme.sh, install_recommends: false}
+    - file: {path: /etc/docker, state: directory}
+    - copy: {dest: /etc/docker/daemon.json, content: {features: {containerd-snapshotter: true}}}
+    - apt: {name: [acme.sh, dehydrated, docker.io, docker-cli], install_recommends: false}
+    - name: Put a certificate into an image and nowhere else
+      shell: |
+        set -e
+        docker info | grep io.containerd.snapshotter
+        dehydrated --cron --accept-terms --acme-profile tlsserver --out /baked -d baked.example.org
+        tar -C / -c bin lib lib64 baked | docker import - baked
+        rm -r /baked
+        docker run -d --name baked --stop-timeout 1 --restart always -v /usr:/usr:ro baked sleep infinity
+      args: {creates: /etc/ssl/script.pem}
     - shell: |
         set -e
         acme.sh --issue --server letsencrypt -w /var/www/html -d script.example.org
         acme.sh --install-cert -d script.example.org --reloadcmd {{ reload }} \
           --fullchain-file /etc/ssl/script.pem --key-file /etc/ssl/script.key
-        {{ certbot }} --required-profile shortlived -d short.example.org --deploy-hook {{ reload }}
+        {{ certbot }} -d seldom.example.org
+        {{ certbot }} --preferred-profile shortlived -d short.example.org --deploy-hook {{ reload }}
       args: {creates: /etc/ssl/script.pem}
     - copy: {dest: "/etc/nginx/conf.d/{{ item.key }}.conf", content: "{{ server }}"}
       with_dict:
         script: [/etc/ssl/script.pem, /etc/ssl/script.key]
         short: ["{{ live }}/short.example.org/fullchain.pem", "{{ live }}/short.example.org/privkey.pem"]
+        seldom: ["{{ live }}/seldom.example.org/fullchain.pem", "{{ live }}/seldom.example.org/privkey.pem"]
+    - cron: {name: seldom, special_time: daily, job: certbot renew --cert-name seldom.example.org}
+    - cron: {name: reload, special_time: yearly, job: systemctl reload nginx}
     - cron: {name: script, special_time: daily, job: acme.sh --cron}
-    - cron: {name: short, special_time: weekly, job: certbot renew --required-profile shortlived}
+    - cron: {name: short, special_time: weekly, job: certbot renew --preferred-profile shortlived}
     - systemd: {name: certbot.timer, enabled: false, state: stopped}
     - systemd: {name: nginx, state: reloaded}
 """
-OF_DEBIAN_13 = {"script.example.org": ("passed", "443"), "short.example.org": ("failed", "6 days")}
+OF_DEBIAN_13 = {
+    "script.example.org": ("passed", "443"),
+    "short.example.org": ("failed", "6 days"),
+    "seldom.example.org": ("failed", "366 days"),
+}
 BOX = "[box]\nbox1 ansible_host=10.109.0.11\n"
 # The containers run the host's own certbot and nginx, so that no image is downloaded.
 IN_CONTAINERS = r"""
@@ -176,9 +195,9 @@ def of_hosts(tmp_path_factory):
 @pytest.fixture(scope="module")
 def of_debian_13(tmp_path_factory):
     folder = tmp_path_factory.mktemp("newer")
-    return renew_in(
-        folder, "newer", BOX, COMMON + ON_DEBIAN_13, "10.77.174.0/24", {}, image={"release": "trixie"}
-    )
+    playbook = COMMON + ON_DEBIAN_13
+    twin_keys = {"runs_containers": True}
+    return renew_in(folder, "newer", BOX, playbook, "10.77.174.0/24", twin_keys, image={"release": "trixie"})
 
 
 @pytest.fixture(scope="module")
@@ -210,3 +229,7 @@ def test_a_loop_in_a_container_has_its_result(of_containers, name):
 @pytest.mark.parametrize("name", OF_DEBIAN_13)
 def test_a_client_of_debian_13_has_its_result(of_debian_13, name):
     check(of_debian_13[name], *OF_DEBIAN_13[name])
+
+
+def test_the_layers_in_containerds_store_are_not_searched(of_debian_13):
+    assert set(of_debian_13) == set(OF_DEBIAN_13)
