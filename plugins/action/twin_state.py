@@ -211,6 +211,7 @@ class ActionModule(TwinAction):
         if self.lab.site.twin.stand_ins.certificates:  # a killed rehearsal may have left challenges on
             with contextlib.suppress(LabError):
                 standing_in_of(self.lab, self.paths, self.variables).check_challenges(0)
+        restorer.confirm_companions(interrupted)
         began_s = time.monotonic()
         reason = restorer.boot()
         if not reason:

@@ -27,6 +27,7 @@ from .container_look import Entry, Lists
 from .named_ports import named_listeners
 from .site_survey import addresses
 from .socket_owners import Owner, Owners, wakeups
+from .unit_programs import programs_of
 
 ANY_ADDRESS = ("*", "0.0.0.0", "::")
 NO_OWNER = Owner("", "")
@@ -81,6 +82,7 @@ def look(units: Sequence[str], seconds: float, counts: bool, meanwhile: Callable
         "port_range": widened_range(),
         "running": [unit for unit in units if not (states[unit].is_going_down or stopped_unit([unit]))],
         "abandoned": [unit for unit, state in states.items() if state.is_abandoned],
+        "programs": {unit: programs_of(own, states[unit].main_pid) for unit, own in owners.by_unit().items()},
     }
 
 

@@ -87,6 +87,14 @@ class Owners:
         """Return the processes of a unit."""
         return [pid for pid, one in self._by_pid.items() if self._aliases.get(one.unit, one.unit) == unit]
 
+    def by_unit(self) -> dict[str, list[Process]]:
+        """Return the processes of each listed unit, without supervisor's programs that have no row."""
+        by_unit: dict[str, list[Process]] = {}
+        for process in self._by_pid.values():
+            if process.unit in self._aliases and process.unit != process.outer_unit:
+                by_unit.setdefault(self._aliases[process.unit], []).append(process)
+        return by_unit
+
 
 def _is_of_base_system(process: Process) -> bool:
     return processes.PROTECTED_UNITS.fullmatch(process.unit) is not None

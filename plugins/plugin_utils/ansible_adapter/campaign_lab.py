@@ -131,6 +131,7 @@ def opened_lab(
             lab.twin.has_just_booted = has_booted
             lab.twin.is_just_deployed = lab.is_copy and not has_booted
             if not lab.is_copy:
+                restorer.confirm_companions(user.interrupted)
                 lab.on_use = partial(wear.note_campaign, original)
                 may_skip_reset = action.BEGINS_WITH_BOOT and can_boot_copies(original, cluster)
                 if may_skip_reset and restorer.is_current():

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 
 from ..diagnosis.boots import diagnose_boot, has_failed_to_start, refused_host
+from ..diagnosis.companions import diagnose_missing_program
 from ..diagnosis.diagnosis import Topic
 from ..diagnosis.down_unit import DownUnit
 from ..diagnosis.firewall import diagnose_firewall
@@ -57,6 +58,14 @@ def _explain(lack: BootLack, scene: Scene, inside: Collection[str]) -> Missing:
     if not (lack.group and lack.nodes):
         return missing
     down = DownUnit(scene, lack.nodes[0], lack.group.unit)
+    if lack.program:
+        sentence = f"After all hosts have booted at once, {missing.words}."
+        missing.diagnosis = diagnose_missing_program(down, lack.program, sentence)
+        missing.is_certain = lack.is_abandoned
+        missing.only_lacks_start = True  # no reset waits for it
+        if missing.diagnosis.topic is None:
+            missing.refused_host = printable(refused_host(down, inside), 253)
+        return missing
     missing.diagnosis = diagnose_boot(down, lack.words)
     missing.is_certain = lack.is_abandoned or has_failed_to_start(down)
     has_given_up = missing.diagnosis.topic == Topic.START_LIMIT  # after a boot, only a container's cause

@@ -12,7 +12,7 @@ from ...module_utils.cluster_view import ClusterView
 from ..engine.hosts import Hosts
 from ..engine.trying_load import loads_of, try_loads
 from ..judge.faults import may_not_have_ended
-from ..records.judgement import NOT_FULLY_RECOVERED, Judgement, Symptom
+from ..records.judgement import NOT_FULLY_RECOVERED, PROGRAM_MISSING, Judgement, Symptom
 from ..records.results import Results
 from ..strategy.outcome import Outcome
 from ..twin.holders import ask_holders
@@ -76,5 +76,6 @@ def lasting_damage(outcome: Outcome, results: Results | None) -> str:
 
 def _is_unsettled(judgement: Judgement) -> bool:
     """Return whether the site has not become whole, or a check or a test of the user's has kept failing."""
-    is_lasting = judgement.symptom == Symptom.UNSETTLED or NOT_FULLY_RECOVERED in judgement.kinds
+    lacks_part = not {NOT_FULLY_RECOVERED, PROGRAM_MISSING}.isdisjoint(judgement.kinds)
+    is_lasting = judgement.symptom == Symptom.UNSETTLED or lacks_part
     return is_lasting and judgement.verdict != "pass"

@@ -12,7 +12,7 @@ from ..judge.evictions import eviction_hint
 from ..judge.holdings import overlaps
 from ..judge.outages import longest
 from ..judge.playbooks import fatal_tasks
-from ..judge.whole_site import new_differences
+from ..judge.whole_site import lost_programs, new_differences
 from ..records.judgement import (
     LATE_RETURN,
     LOAD_FAILS,
@@ -21,6 +21,7 @@ from ..records.judgement import (
     NOT_RESTARTED,
     OUTAGE,
     PLAYBOOK_FAILED,
+    PROGRAM_MISSING,
     SERVER_CRASHED,
     SERVER_DOWN,
     TWO_HOLDERS,
@@ -29,6 +30,7 @@ from ..records.judgement import (
 from ..records.kind import Kind
 from ..records.outage import Outage
 from . import places
+from .companions import diagnose_missing_program
 from .culprits import blame_for_outage, blame_for_unit
 from .diagnosis import MAX_LINES, Diagnosis, Topic
 from .down_unit import DownUnit, end_words, never_came_back, stayed_down
@@ -71,6 +73,8 @@ def _of_failure(scene: Scene, kind: str, judgement: Judgement) -> Diagnosis | No
         return _of_lost_writes(scene)
     if kind == NOT_FULLY_RECOVERED:
         return _of_difference(scene, judgement)
+    if kind == PROGRAM_MISSING:
+        return _of_program(scene, judgement)
     if kind == PLAYBOOK_FAILED:
         run = scene.records.playbooks.get(judgement.subject)
         tasks = fatal_tasks(run) if run else []
@@ -137,6 +141,16 @@ def _of_difference(scene: Scene, judgement: Judgement) -> Diagnosis:
             seen.where = places.of_configuration(scene, down.node, down.unit)
             return blame_for_unit(down, seen) or seen
     return seen
+
+
+def _of_program(scene: Scene, judgement: Judgement) -> Diagnosis | None:
+    maps = scene.records.maps
+    for missing in lost_programs(scene.plan, maps, maps.after) if maps and maps.after else ():
+        if missing.nodes == judgement.nodes and not missing.accepted_by(scene.plan.site.accepted):
+            down = DownUnit(scene, missing.nodes[0], missing.group.unit)
+            seen = diagnose_missing_program(down, missing.program, scene.shortened(judgement.summary))
+            return blame_for_unit(down, seen) or seen
+    return None
 
 
 def _of_outage(scene: Scene, outages: Sequence[Outage]) -> Diagnosis | None:

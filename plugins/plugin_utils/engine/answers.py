@@ -29,7 +29,7 @@ RETURNED = {
     "try_load": ("error",),
     "look": (
         "seconds", "requests", "addresses", "running", "abandoned", "listeners", "dialed",
-        "accepted", "received", "sent", "forwarded", "local_calls", "announced", "port_range",
+        "accepted", "received", "sent", "forwarded", "local_calls", "announced", "port_range", "programs",
     ),
     "probe_ports": ("probes",),
     "open_ports": ("are_open",),

@@ -6,13 +6,16 @@ from __future__ import annotations
 
 import json
 import time
+from collections.abc import Callable
 
 from ...module_utils.agent.comeback import TOO_LATE_S
+from ...module_utils.agent.unit_programs import START_S
 from ..inputs.exit_status import ExitStatus
-from ..judge.whole_site import demands_full_recovery, new_differences
+from ..judge.whole_site import demands_full_recovery, lost_programs, new_differences
 from ..records.plan import Plan
 from ..records.run_state import Refused
 from ..records.site_map import RunMaps, SiteMap
+from ..site_map.companions import BACK_S, LASTING_S, time_to_last_s, with_later_ages
 from ..site_map.wholeness import differences, has_links, stopped_units
 from .answers import problem_of
 from .hosts import Hosts
@@ -35,7 +38,9 @@ def open_maps(run: Run, hosts: Hosts, user: User) -> bool:
         return True
     cartographer = Cartographer.of_plan(plan, hosts)
     before = cartographer.sockets()
-    baseline = hosts.deployed_map() or _first_map(run, hosts, cartographer, before)
+    baseline = hosts.deployed_map() or _first_map(run, hosts, user, before)
+    if not run.state.episode:  # a campaign has done that before its first reset
+        baseline = await_companions(baseline, cartographer, user.interrupted)
     deadline_s = time.monotonic() + LEAST_WAIT_S
     while (lack := _first_lack(plan, baseline, before)) and run.state.episode:
         if user.interrupted() or time.monotonic() >= deadline_s:
@@ -51,14 +56,31 @@ def open_maps(run: Run, hosts: Hosts, user: User) -> bool:
     return True
 
 
-def _first_map(run: Run, hosts: Hosts, cartographer: Cartographer, present: SiteMap) -> SiteMap:
+def await_companions(
+    baseline: SiteMap, cartographer: Cartographer, interrupted: Callable[[], bool]
+) -> SiteMap:
+    """Return a baseline with the later ages of its young companions, once each has ended or lasted."""
+    if not time_to_last_s(baseline, baseline):
+        return baseline
+    deadline_s = time.monotonic() + LASTING_S
+    while True:
+        is_last_look = time.monotonic() >= deadline_s or interrupted()
+        present = cartographer.sockets()
+        if is_last_look or not time_to_last_s(baseline, present):
+            return with_later_ages(baseline, present)
+        time.sleep(AGAIN_S)
+
+
+def _first_map(run: Run, hosts: Hosts, user: User, present: SiteMap) -> SiteMap:
     """Return the baseline of a site that no playbook has deployed. All episodes of a lab share one."""
     plan = run.plan
     deployed = json.dumps([plan.scenario.system, plan.role_variables], sort_keys=True)
     if run.state.episode and deployed in hosts.first_maps:
         return hosts.first_maps[deployed]
     is_quick = not (run.state.episode or has_links(present, plan.site.peer_groups))
+    cartographer = Cartographer.of_plan(plan, hosts)
     first = present if is_quick else cartographer.sockets(WINDOW_S)
+    first = await_companions(first, cartographer, user.interrupted)
     if not first.problems:
         hosts.first_maps[deployed] = first
     return first
@@ -89,7 +111,7 @@ def await_full_recovery(run: Run, hosts: Hosts, user: User) -> None:
         maps.after = cartographer.sockets(seconds)
         if _have_stopped_units_come_up(run, hosts, maps.after):
             maps.after = cartographer.sockets(seconds)
-        wait_s = patience_s(plan, maps, maps.after)
+        wait_s = max(patience_s(plan, maps, maps.after), _patience_for_programs_s(plan, maps, maps.after))
         if have_timers_run:
             wait_s = second_patience_s(plan, wait_s, from_s)
         if run.now_s() - from_s >= wait_s:
@@ -99,6 +121,14 @@ def await_full_recovery(run: Run, hosts: Hosts, user: User) -> None:
         time.sleep(AGAIN_S)
     maps.waited_s = round(max(run.now_s() - plan.duration_s, 0.0), 1)
     maps.write(run.folder)
+
+
+def _patience_for_programs_s(plan: Plan, maps: RunMaps, after: SiteMap) -> float:
+    """Return for how long the missing companions are waited for. Their units may start them again."""
+    lost = [one for one in lost_programs(plan, maps, after) if not one.accepted_by(plan.site.accepted)]
+    if not (lost and plan.faults and demands_full_recovery(plan)):
+        return 0.0
+    return max(plan.recovery_wait_s, START_S + BACK_S)
 
 
 def second_patience_s(plan: Plan, first_s: float, from_s: float) -> float:

@@ -23,12 +23,16 @@ def peer_groups(system: str, cluster: ClusterView) -> list[PeerGroup]:
     return cluster.layout(system).peer_groups if is_application(system, cluster) else []
 
 
+_PORT_OR_PROGRAM = r"([1-9]\d{0,4}(/udp)?|\d*[^\d/][^/]*)"
+
+
 def site_problems(system: str, cluster: ClusterView) -> Iterator[Mistake]:
     """Yield each key of `accepted_differences` that names no unit of the site."""
     for name in promises_of(system, cluster).accepted_differences:
         names = [group.name for group in peer_groups(system, cluster)]
-        if re.sub(r":[1-9]\d{0,4}(/udp)?$", "", name) not in names:
-            yield not_among("accepted_differences", name, names, advice="a port may follow, such as :8008")
+        if not any(re.fullmatch(rf"{re.escape(group)}(:{_PORT_OR_PROGRAM})?", name) for group in names):
+            advice = "a port or a program may follow, such as :8008"
+            yield not_among("accepted_differences", name, names, advice=advice)
 
 
 def planned_site(system: str, conditions: Sequence[Condition], cluster: ClusterView) -> dict[str, Any]:

@@ -12,6 +12,7 @@ from typing import Annotated, Literal
 
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field
 
+from ...module_utils.agent.unit_programs import MAX_PROGRAMS
 from ...module_utils.linux.files import write_json
 from ..inputs.printable import printable
 
@@ -70,6 +71,18 @@ class Flow(BaseModel):
     """Whether the load has clearly added to it, so that it is on the way of a request."""
 
 
+Ages = Annotated[dict[Text, Figure], Field(max_length=MAX_PROGRAMS)]
+"""By a program's name, for how many seconds its oldest process has run."""
+
+
+class UnitPrograms(BaseModel):
+    """What is `running` in a unit. Its `companions` have started with it, beside its main program."""
+
+    age_s: Figure = 0.0
+    running: Ages = {}
+    companions: Ages = {}
+
+
 class SiteMap(BaseModel):
     """Who listens, and who calls whom."""
 
@@ -79,6 +92,8 @@ class SiteMap(BaseModel):
     """By each host that has answered, those of its listed units that run."""
     abandoned: dict[Text, list[Text]] = {}
     """By host, the listed units that are down, and that systemd will not start."""
+    programs: dict[Text, dict[Text, UnitPrograms]] = {}
+    """By each host that has told them, those of its listed units that have any process."""
     holders: dict[Text, list[Text]] = {}
     """By floating address, the hosts that have it."""
     port_ranges: dict[Text, PortRange] = {}

@@ -149,6 +149,7 @@ def join_looks(looks: Mapping[str, Look], addresses: Addresses, problems: Mappin
         flows=_Joiner(looks, addresses).flows(),
         running={host: look.running for host, look in looks.items()},
         abandoned={host: look.abandoned for host, look in looks.items() if look.abandoned},
+        programs={host: look.programs for host, look in looks.items() if look.programs},
         holders={address: _holders(address, looks) for address in addresses.floating},
         port_ranges={host: look.port_range for host, look in looks.items() if look.port_range},
         problems=dict(problems),

@@ -9,7 +9,7 @@ from typing import Annotated, TypeVar
 from pydantic import BaseModel, Field
 
 from ...module_utils.packets.flow_counters import MAX_FLOWS
-from ..records.site_map import Figure, PortRange, Text
+from ..records.site_map import Figure, PortRange, Text, UnitPrograms
 
 Item = TypeVar("Item")
 Bounded = Annotated[list[Item], Field(max_length=MAX_FLOWS)]
@@ -58,6 +58,7 @@ class Look(BaseModel):
     port_range: PortRange | None = None
     running: Bounded[Text] = []
     abandoned: Bounded[Text] = []
+    programs: Annotated[dict[Text, UnitPrograms], Field(max_length=MAX_FLOWS)] = {}
     listeners: Bounded[Listening] = []
     dialed: Bounded[Outgoing] = []
     accepted: Bounded[Incoming] = []

@@ -11,7 +11,15 @@ from ..inputs.printable import printable
 from ..judge.checks import summary_of_kind
 from ..judge.excuses.starvation import STARVED_MACHINE
 from ..judge.faults import may_not_have_ended
-from ..records.judgement import HANGS, MISSED_CRITERION, NO_ANSWER, SERVER_DOWN, Doubt, Judgement
+from ..records.judgement import (
+    HANGS,
+    MISSED_CRITERION,
+    NO_ANSWER,
+    PROGRAM_MISSING,
+    SERVER_DOWN,
+    Doubt,
+    Judgement,
+)
 from ..records.kind import Kind, check_key
 from ..records.results import Results
 from ..records.run_records import RunRecords
@@ -99,13 +107,13 @@ def _failures_by_source(judgements: Sequence[Judgement]) -> Iterator[list[tuple[
     of_histories = [judgement for judgement in failed if judgement.rule in ("history", "lost_writes")]
     violated = [judgement for judgement in failed if Kind.read(judgement.kinds[0]).is_of_check]
     rehearsed = [judgement for judgement in failed if Kind.read(judgement.kinds[0]).is_rehearsed]
-    of_servers = [
-        judgement for judgement in failed if judgement not in (*of_histories, *violated, *rehearsed)
-    ]
+    of_programs = [judgement for judgement in failed if PROGRAM_MISSING in judgement.kinds]
+    of_others = (*of_histories, *violated, *rehearsed, *of_programs)
+    of_servers = [judgement for judgement in failed if judgement not in of_others]
     # Whatever else went wrong is the likelier cause of missing answers.
     of_servers.sort(key=lambda judgement: NO_ANSWER in judgement.kinds)
     groups = [[judgement] for judgement in (*of_histories, *violated[:MOST_VIOLATED], *rehearsed)]
-    for group in filter(None, [*groups, of_servers]):
+    for group in filter(None, [*groups, of_servers, of_programs]):
         failures = []
         for judgement in group:
             failures += [(kind, judgement) for kind in judgement.kinds]

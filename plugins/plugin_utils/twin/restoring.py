@@ -28,7 +28,7 @@ from ..engine.answers import Answer, problem_of
 from ..engine.hosts import Host, Hosts
 from ..engine.looking import WINDOW_S, Cartographer
 from ..engine.trying_load import LoadTry, try_loads
-from ..engine.wholeness import LEAST_WAIT_S
+from ..engine.wholeness import LEAST_WAIT_S, await_companions
 from ..inputs.printable import printable
 from ..records.judgement import LOAD_FAILS
 from ..records.site_map import SiteMap
@@ -38,7 +38,7 @@ from .deployed_state import DeployedHost, DeployedState, Lack, Readiness, lacks,
 from .filtered_ports import PortCheck, firewall_lacks
 from .holders import await_settled_holders
 from .running import Survey, ask_all, survey_hosts, wake_units
-from .unaided_boot import BootLack, boot_lacks
+from .unaided_boot import LATE_START_S, BootLack, boot_lacks, program_lacks
 
 ON_VMS = "only containers keep a copy of their disks"
 NOT_HEALTHY = "the restored site is not healthy"
@@ -50,8 +50,6 @@ CHAIN_S = 10.0
 """How long a site may take to serve again between two episodes, before it gets a reset instead."""
 FLOATING_S = 5.0
 """How long a deployed site may take to choose who has a floating address; VRRP needs 3.6 s by default."""
-LATE_START_S = 20.0
-"""How long after a boot another unit's script may still start a unit that systemd itself does not."""
 POLL_S = 0.5
 LOOK_S = 2.0
 UNFINISHED = "restoring"
@@ -125,6 +123,14 @@ class Restorer:
             return f"the deployed disks were not copied: {printable(error)}"
         return ""
 
+    def confirm_companions(self, interrupted: Callable[[], bool]) -> None:
+        """Note which programs last that had only just started at the deployment. `keep` waits for none."""
+        state = DeployedState.read(self.folder)
+        if state and state.site_map and self.cartographer:
+            baseline = await_companions(state.site_map, self.cartographer, interrupted)
+            if baseline != state.site_map:
+                state.model_copy(update={"site_map": baseline}).write(self.folder)
+
     def load_problem(self) -> str:
         """Send the system's load a few times; returns how it has failed."""
         return try_loads(self.loads, self.hosts, self._agent)
@@ -180,6 +186,7 @@ class Restorer:
             missing = boot_lacks(state, present, self.groups, self.accepted)
             if not (missing or present.problems) and (error := self.load_problem()):
                 missing = [BootLack("load", LOAD_FAILS, error)]
+            missing += program_lacks(state, present, self.groups, self.accepted)
             if self.port_check:
                 missing += firewall_lacks(self.port_check.opened(state.hosts))
             is_final = all(lack.is_abandoned for lack in missing) and waited_s >= LATE_START_S

@@ -4,22 +4,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from ...module_utils.services import PeerGroup, short_name
 from ...module_utils.words import listed
-from ..records.judgement import LOAD_FAILS, NOT_FULLY_RECOVERED, SERVER_DOWN
+from ..records.judgement import LOAD_FAILS, NOT_FULLY_RECOVERED, PROGRAM_MISSING, SERVER_DOWN
 from ..records.site_map import SiteMap
+from ..site_map.companions import missing_programs, programs_on
 from ..site_map.wholeness import differences, stopped_units
 from .deployed_state import DeployedState
 
+LATE_START_S = 20.0
+"""How long after a boot a script may still start a unit that systemd does not, or a program of its unit."""
 FIREWALL = "firewall"
 """The part that is missing if a boot has opened a port."""
 
 
 class BootLack(NamedTuple):
-    """A unit, a port, a link, an address or a firewall that is missing. `kind` is how a run would fail."""
+    """A missing unit, program, port, link, address or firewall. `kind` is how a run would fail."""
 
     part: str
     """Its name, which is the same after every boot."""
@@ -28,7 +31,8 @@ class BootLack(NamedTuple):
     group: PeerGroup | None = None
     nodes: Sequence[str] = ()
     is_abandoned: bool = False
-    """Whether it is a unit that systemd will not start, however long one waits."""
+    """Whether it is a unit or a program that nothing will start, however long one waits."""
+    program: str = ""
 
 
 def boot_lacks(
@@ -55,3 +59,13 @@ def boot_lacks(
         if not now.holders.get(address):
             lacks.append(BootLack(address, LOAD_FAILS, f"no host has the floating address {address}"))
     return lacks
+
+
+def program_lacks(
+    state: DeployedState, now: SiteMap, groups: Sequence[PeerGroup], accepted: Mapping[str, str]
+) -> Iterator[BootLack]:
+    """Yield the programs that should have started with their units."""
+    for one in missing_programs(state.site_map or SiteMap(), now, groups):
+        if not one.accepted_by(accepted):
+            is_late = all(programs_on(now, node, one.group.unit).age_s >= LATE_START_S for node in one.nodes)
+            yield BootLack(one.name, PROGRAM_MISSING, one.words, one.group, one.nodes, is_late, one.program)

@@ -59,10 +59,8 @@ def _of_folder(down: DownUnit, program: ProgramFacts) -> Diagnosis | None:
     diagnosis = run_folder.diagnose(down)
     if diagnosis is None:
         return None
-    naming = [line for line in down.lines if f"/run/{name}/" in line.text]
-    log = down.scene.quote(down.node, down.unit, naming[0].at_s, naming[0].text)
     remedy = _remedy(down, program, "run-folder", folder=f"/run/{name}")
-    return diagnosis.model_copy(update={"log": log, "remedy": remedy})
+    return diagnosis.model_copy(update={"remedy": remedy})
 
 
 def _of_retries(down: DownUnit, program: ProgramFacts) -> Diagnosis | None:
