@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import contextlib
+import subprocess
 from collections.abc import Sequence
 from typing import Any
 
@@ -11,7 +13,7 @@ from ..calls.sockets import listening_ports
 from ..checks import system
 from ..linux.managed_units import managed_units
 from ..linux.port_range import widened_range
-from ..linux.service_units import systemctl
+from ..linux.service_units import STARTING, systemctl
 from ..paths import CHECKSUM
 from .site_survey import Properties, addresses, show
 
@@ -32,6 +34,15 @@ def start_units(wanted: Sequence[str], unwanted: Sequence[str]) -> list[str]:
     if waiting:
         systemctl("start", "--no-block", "--", *waiting)
     return list(waiting)
+
+
+def restart_running(units: Sequence[str]) -> None:
+    """Restart those of some units that have started already, and wait for a while until they have."""
+    own = [unit for unit in units if unit not in managed_units()]
+    running = [name for name, unit in zip(own, show(own)) if unit["ActiveState"] in STARTING]
+    if running:
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            systemctl("restart", "--", *running)
 
 
 def _is_done(unit: Properties) -> bool:

@@ -26,6 +26,7 @@ from ..linux.service_units import systemctl
 from ..linux.socket_activation import AT_BOOT
 from ..paths import ENROLMENT, UNITS_OF_IMAGE
 from .named_ports import places_of_settings
+from .run_folders import list_folders
 
 UNIT_TYPES = "service,socket,timer,path"
 PROPERTIES = (
@@ -58,6 +59,7 @@ def survey(check: bool, named: Sequence[str]) -> dict[str, Any]:
         "rootless_users": user_units.with_loose_containers(),
         "ports": listening_ports(),
         "addresses": addresses(),
+        "run_folders": list_folders(),
         "memory_kills": own_limits.oom_kills() or 0,
     }
 

@@ -12,7 +12,7 @@ from ..linux import socket_activation
 from ..load import client_variables
 from ..packets.addresses import announced_addresses
 from . import heal as healing
-from . import load_tries, lock, site_look, site_start
+from . import load_tries, lock, run_folders, site_look, site_start
 from . import preflight as checks
 from .enrolment import require_own_host
 from .problems import TaskFailed
@@ -25,6 +25,15 @@ def wake_units(check: bool, units: list[str]) -> Answer:
     require_own_host()
     socket_activation.wake(units)
     return {}
+
+
+def restore_folders(check: bool, folders: list[run_folders.Folder], units: list[str]) -> Answer:
+    """Create the missing folders in /run of this host of a twin, and restart the units that may need them."""
+    require_own_host()
+    created = run_folders.create_missing(folders)
+    if created:
+        site_start.restart_running(units)
+    return {"created": created}
 
 
 def addresses(check: bool) -> Answer:

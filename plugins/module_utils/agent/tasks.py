@@ -50,7 +50,7 @@ from .problems import TaskFailed
 from .recover import ledger_of, read_program
 from .served_certificates import served_certificates
 from .site_survey import survey
-from .site_tasks import addresses, look, start_site, try_load, wake_units
+from .site_tasks import addresses, look, restore_folders, start_site, try_load, wake_units
 from .sleeping_loops import end_sleeps, find_loops
 from .states import holds
 from .store_accounts import store_accounts
@@ -421,6 +421,7 @@ OF_A_TWIN = (
     wake_units,
     describe,
     after_boot,
+    restore_folders,
     start_site,
     try_load,
     look,

@@ -67,7 +67,7 @@ def _explain(lack: BootLack, scene: Scene, inside: Collection[str]) -> Missing:
             missing.refused_host = printable(refused_host(down, inside), 253)
         return missing
     missing.diagnosis = diagnose_boot(down, lack.words)
-    missing.is_certain = lack.is_abandoned or has_failed_to_start(down)
+    missing.is_certain = lack.is_abandoned or has_failed_to_start(down) or missing.lacks_folder
     has_given_up = missing.diagnosis.topic == Topic.START_LIMIT  # after a boot, only a container's cause
     missing.only_lacks_start = missing.diagnosis.topic == Topic.NOT_ENABLED or has_given_up
     if missing.diagnosis.topic is None:  # a known cause would stop the unit outside the seal, too

@@ -199,6 +199,8 @@ class Lab:
             return Outcome(inconclusive=NO_BOOT, reason=printable(lacks, 300)), run.folder
         outcome = Outcome()
         outcome.site.boot = explain_boot(lacks, run, self.hosts, self.origins())
+        if not job.remedies:
+            twin.boots.ask_for_help(outcome.site.boot.units_to_help)
         if outcome.site.boot.may_need_playbooks:
             twin.boots.note_broken_unit()
         return outcome, run.folder

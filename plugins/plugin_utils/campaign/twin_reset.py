@@ -6,15 +6,16 @@ from __future__ import annotations
 
 import contextlib
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.words import listed
 from ..inputs.printable import printable
 from ..strategy.boots import ColdStart
 from ..strategy.cell_id import CONFIRMING_FAILURES
-from ..strategy.outcome import LONGEST_SENTENCE, REDEPLOYED, Outcome
+from ..strategy.outcome import HELPED, LONGEST_SENTENCE, REDEPLOYED, Outcome
 from ..twin.restoring import NOT_HEALTHY, Restorer
 from ..twin.unaided_boot import BootLack
 from .turns import taking_turn
@@ -29,12 +30,24 @@ class SharedBoots:
         self._failed = folder / "failed-cold-starts"
         self._survived = folder / "survived-cold-start"
         self._broken = folder / "cannot-boot"
+        self._to_help = folder / "units-to-help"
 
     def forget(self) -> None:
         """Drop the counts that a killed campaign has left."""
         self._failed.unlink(missing_ok=True)
         self._survived.unlink(missing_ok=True)
         self._broken.unlink(missing_ok=True)
+        self._to_help.unlink(missing_ok=True)
+
+    def ask_for_help(self, groups: Sequence[str]) -> None:
+        """Record the groups that have failed in a watched boot."""
+        with self._to_help.open("a", encoding="utf-8") as file:
+            file.write("".join(f"{group}\n" for group in groups))
+
+    @property
+    def groups_to_help(self) -> set[str]:
+        """The groups whose hosts get their folders in /run at each reset."""
+        return set(self._to_help.read_text(encoding="utf-8").splitlines() if self._to_help.exists() else ())
 
     def note_broken_unit(self) -> None:
         """Record that a watched boot has shown a unit which a mere start does not bring back."""
@@ -65,6 +78,9 @@ class TwinReset:
     All labs share a `folder`, in which they take turns at booting and at the playbooks. Meanwhile, a lab
     is `yielding` the CPU to the others.
 
+    Once a watched boot has shown a unit that fails, its hosts get the folders in /run that they had after the
+    deployment. Unlike a fix, these are gone after the next boot, so a reboot still shows the failure.
+
     A boot cannot ask the named checks. If these refuse the episode after it, the lab calls `distrust`, and
     the next reset runs the playbooks. Whenever they have run, the episode's outcome says why.
     """
@@ -85,6 +101,8 @@ class TwinReset:
         self.boots = SharedBoots(folder)
         self._doubt = ""
         self._cold_start: ColdStart | None = None
+        self._helped: list[str] = []
+        """The groups that have got help since the last boot."""
         self.why_redeployed = ""
         """Why the playbooks had to run for the present episode; empty if they did not."""
         self.is_only_restored = False
@@ -113,6 +131,7 @@ class TwinReset:
         self.is_only_restored = not reason
         if not reason:
             return []
+        self._helped = []
         with self._turn():
             if self._interrupted():
                 return [INTERRUPTED]
@@ -166,6 +185,7 @@ class TwinReset:
 
     def _boot(self) -> str:
         self._was_watched = False
+        self._helped = []
         if self.has_just_booted:
             self.has_just_booted = False
             return ""
@@ -178,18 +198,28 @@ class TwinReset:
 
     def _await_boot(self) -> str:
         """Return why a site that has booted needs its playbooks; empty if it does not."""
+        self._help()
         self._site.start_units()
         if self.boots.failures_in_a_row >= CONFIRMING_FAILURES:
             return "the site does not survive a cold start"
         lack = self._site.await_deployed(self._interrupted)
+        if lack and not self._helped and self._help():  # another lab has watched a boot meanwhile
+            lack = self._site.await_deployed(self._interrupted)
         if self._interrupted():
             return INTERRUPTED
         if self._site.is_current():  # else the boot says nothing about the site that is about to be deployed
             self.boots.note(has_failed=lack is not None)
-            self._cold_start = (
-                ColdStart(problem=printable(lack.words, 300), host=lack.host) if lack else ColdStart()
-            )
+            self._cold_start = ColdStart(was_helped=bool(self._helped))
+            if lack:
+                self._cold_start.problem = printable(lack.words, 300)
+                self._cold_start.host = lack.host
         return f"{NOT_HEALTHY}: {lack.words}" if lack else ""
+
+    def _help(self) -> bool:
+        """Give the hosts of the units that fail in a boot their folders; returns whether any was missing."""
+        if groups := self.boots.groups_to_help:
+            self._helped = self._site.restore_folders(groups)
+        return bool(self._helped)
 
     def await_health(self) -> list[str]:
         """Wait for a site that was just deployed; returns the problems."""
@@ -213,6 +243,10 @@ class TwinReset:
         self._queued_s = 0.0
         if self.why_redeployed:
             outcome.remarks[REDEPLOYED] = self.why_redeployed
+        if self._helped:
+            sentence = f"It created the folders in /run again, for {listed(self._helped)}."
+            outcome.remarks[HELPED] = printable(sentence, LONGEST_SENTENCE)
+        outcome.site.helped = list(self._helped)
         outcome.site.cold_start = self._cold_start
         self.why_redeployed = ""
         self._cold_start = None

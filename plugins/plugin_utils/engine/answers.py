@@ -21,10 +21,13 @@ RETURNED = {
     "vacant": ("taken",),
     "reset": ("wrote",),
     "sync_if_stopped": ("synced",),
-    "survey": ("units", "real_names", "disabled_names", "rootless_users", "ports", "addresses"),
+    "survey": (
+        "units", "real_names", "disabled_names", "rootless_users", "ports", "addresses", "run_folders",
+    ),
     "wake_units": (),
     "describe": ("units", "run_folders", "mentions", "hooks", "start_lines"),
     "after_boot": ("journals", "names"),
+    "restore_folders": ("created",),
     "start_site": ("waiting", "unhealthy", "ports", "port_range", "addresses"),
     "try_load": ("error",),
     "look": (

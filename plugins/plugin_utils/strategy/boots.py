@@ -9,7 +9,8 @@ from typing import Annotated, NamedTuple
 
 from pydantic import BaseModel, Field
 
-from ..diagnosis.diagnosis import Diagnosis
+from ..diagnosis.diagnosis import Diagnosis, Topic
+from ..records.judgement import PROGRAM_MISSING
 from .cell_id import CONFIRMING_FAILURES
 
 MAX_MISSING = 100
@@ -38,6 +39,11 @@ class Missing(BaseModel):
         return self.part.partition(":")[0]
 
     @property
+    def lacks_folder(self) -> bool:
+        """Whether its unit's log names a folder in /run that is gone. A reset can create that."""
+        return self.diagnosis is not None and self.diagnosis.topic == Topic.RUN_FOLDER
+
+    @property
     def seal_words(self) -> str:
         """A sentence on its `refused_host`, without a full stop."""
         return f"After a boot, the twin's seal keeps {self.part} from reaching {self.refused_host}"
@@ -52,12 +58,16 @@ class Boot(BaseModel):
 
     @property
     def may_need_playbooks(self) -> bool:
-        """Whether starting some units is probably not enough to repair the site."""
-        is_explained = any(missing.only_lacks_start for missing in self.missing)
-        return any(
-            not missing.only_lacks_start and (missing.is_certain or not is_explained)
-            for missing in self.missing
-        )
+        """Whether creating some folders and starting some units is probably not enough to repair the site."""
+        others = [one for one in self.missing if not (one.only_lacks_start or one.lacks_folder)]
+        is_explained = len(others) < len(self.missing)
+        return any(missing.is_certain or not is_explained for missing in others)
+
+    @property
+    def units_to_help(self) -> list[str]:
+        """The units that have surely failed, and may lack a folder in /run even if they have logged none."""
+        failed = (one for one in self.missing if one.is_certain and not one.refused_host)
+        return [one.unit for one in failed if one.kind == PROGRAM_MISSING or not one.only_lacks_start]
 
 
 class ColdStart(BaseModel):
@@ -65,6 +75,8 @@ class ColdStart(BaseModel):
 
     problem: str = ""
     host: str = ""
+    was_helped: bool = False
+    """Whether the hosts have got their folders in /run. If the site then comes back, that proves nothing."""
 
 
 class Lack(NamedTuple):
@@ -91,6 +103,8 @@ class Boots:
     unseen: list[str] = field(default_factory=list)
     """Why each further one could not be watched."""
     survived_resets: int = 0
+    helped_resets: int = 0
+    """Those that have succeeded with the folders in /run."""
     failed_resets: int = 0
     starved_resets: int = 0
     """Those that failed on a starved machine."""
@@ -99,7 +113,9 @@ class Boots:
 
     def add_reset(self, reset: ColdStart, was_starved: bool, at_s: float) -> None:
         """Count the boot in a reset."""
-        if not reset.problem:
+        if reset.was_helped and not reset.problem:
+            self.helped_resets += 1
+        elif not reset.problem:
             self.survived_resets += 1
         elif was_starved:
             self.starved_resets += 1
@@ -122,13 +138,14 @@ class Boots:
     @property
     def resets_fail(self) -> bool:
         """Whether the resets have failed too often for an accident."""
-        return self.failed_resets >= CONFIRMING_FAILURES and self.failed_resets > self.survived_resets
+        return self.failed_resets >= CONFIRMING_FAILURES and self.resets_need_playbooks
 
     @property
     def resets_need_playbooks(self) -> bool:
         """Whether a reset probably runs the playbooks, so that it takes minutes."""
-        if self.failed_resets or self.survived_resets:
-            return self.failed_resets > self.survived_resets
+        good_resets = self.survived_resets + self.helped_resets
+        if self.failed_resets or good_resets:
+            return self.failed_resets > good_resets
         return any(boot.may_need_playbooks for boot, _at_s in self.watched)
 
     @property

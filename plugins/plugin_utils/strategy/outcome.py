@@ -26,6 +26,8 @@ UNHEALTHY, REFUSED, CRASHED = "unhealthy start", "run refused", "error in the te
 """Why an episode is inconclusive, whatever its plan; the other causes are doubts of the judge."""
 REDEPLOYED = "The playbooks ran again"
 """The topic of the remark on an episode for which a restore of its twin was not enough."""
+HELPED = "A reset helped the boot"
+"""The topic of the remark on an episode whose hosts have got folders in /run that their boot lacked."""
 LONGEST_SENTENCE = 400
 
 
@@ -125,6 +127,8 @@ class SiteFacts(_Record):
     """A sentence on successful answers that have changed under a fault, if any did."""
     cold_start: ColdStart | None = None
     """The reset of a twin before the episode, if there was one."""
+    helped: list[str] = []
+    """The groups that do not survive a boot, and for which the last reset has created folders in /run."""
     boot: Boot | None = None
     """The result of an episode that only boots the hosts."""
 

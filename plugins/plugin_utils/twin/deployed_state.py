@@ -20,7 +20,7 @@ from ..records.site_map import End, Listener, PortRange, SiteMap
 from ..site_map.random_ports import excused_ports
 from ..site_map.wholeness import owned_ports
 from .failed_units import failed_units
-from .running import Survey, Unit
+from .running import RunFolder, Survey, Unit
 
 PLAYBOOK_TIME = "playbook-seconds.json"
 """The file of a lab that says how long its playbooks last took."""
@@ -38,12 +38,14 @@ class DeployedHost(BaseModel):
     """Those of the `ports` that its firewall kept from the observer."""
     failed: list[str] = []
     """The playbooks' units that had already failed."""
+    run_folders: list[RunFolder] = []
 
     @classmethod
     def of(cls, survey: Survey) -> DeployedHost:
         """Return the state of a host that was just deployed. Pure."""
         return cls(
             failed=failed_units(survey),
+            run_folders=survey.run_folders,
             started=[unit.name for unit in survey.units if _must_be_started(unit)],
             stopped=[unit.name for unit in survey.units if _must_be_stopped(unit)],
             ports=[port for port in survey.ports if port < FIRST_RANDOM_PORT and port != EXPORTER_PORT],

@@ -9,7 +9,7 @@ all hosts off and marks them, and `Node.mount` finishes it. So after a kill, the
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from functools import cached_property
@@ -206,6 +206,23 @@ class Restorer:
         hosts = [self.hosts.by_name[node] for node in stopped]
         if hosts:
             ask_all(hosts, lambda host: host.ask("wake_units", {"units": stopped[host.name]}))
+
+    def restore_folders(self, group_names: Collection[str]) -> list[str]:
+        """Give the hosts of some groups the folders in /run that they had, and restart the groups' units.
+
+        Returns the groups whose hosts have got any.
+        """
+        state = DeployedState.read(self.folder) or DeployedState(checksum=self.checksum, hosts={})
+        groups = [group for group in self.groups if group.name in group_names]
+
+        def ask(host: Host) -> Answer:
+            folders = [one.model_dump() for one in state.hosts.get(host.name, DeployedHost()).run_folders]
+            units = [group.unit for group in groups if host.name in group.nodes]
+            return host.ask("restore_folders", {"folders": folders, "units": units})
+
+        hosts = [host for host in self.site_hosts() if any(host.name in group.nodes for group in groups)]
+        helped = {name for name, answer in ask_all(hosts, ask).items() if answer.get("created")}
+        return [group.name for group in groups if helped.intersection(group.nodes)]
 
     def start_units(self) -> None:
         """Start what ran on hosts that have just booted from their copies, and stop what did not."""

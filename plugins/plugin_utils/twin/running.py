@@ -110,6 +110,15 @@ class Unit(BaseModel):
         return self.is_daemon and self.sub_state in ("running", "reload", "start", "start-post")
 
 
+class RunFolder(BaseModel):
+    """A folder, by its path below /run."""
+
+    path: Text
+    uid: int
+    gid: int
+    mode: int
+
+
 class Survey(BaseModel):
     """One host's units in the order of their start, its listening TCP ports, and its addresses."""
 
@@ -122,6 +131,7 @@ class Survey(BaseModel):
     """Those with a container that none of their services holds."""
     ports: list[int] = []
     addresses: list[str] = []
+    run_folders: list[RunFolder] = []
     memory_kills: int = 0
 
     @property

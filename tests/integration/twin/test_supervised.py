@@ -7,6 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.grid.grid_results import CellState
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagnosis import Topic
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import HELPED, REDEPLOYED
 from ansible_collections.foundation.testbed.tests.support.supervised_site import ADDRESS, SITE, write_site
 from judging import last_campaign
 from own_project import call, cluster
@@ -37,12 +38,17 @@ def assert_names_each_mistake(summary):
         (Topic.NOT_RESTARTED, place_of("web.conf.j2")),
         (Topic.START_RETRIES, place_of("worker.conf.j2")),
         (Topic.RUN_FOLDER, place_of("path: /run/mailer")),
+        (Topic.RUN_FOLDER, place_of("path: /run/indexer")),
     }
     assert any("/run/mailer/pid" in one.log for one in diagnoses)
+    assert any("/run/indexer/queue" in one.log for one in diagnoses)
 
 
-def test_each_mistake_is_shown_with_its_task(tmp_path):
-    assert_names_each_mistake(grid(tmp_path, True, CELLS, 10))
+def test_each_mistake_is_shown_with_its_task_and_no_reset_runs_the_playbooks(tmp_path):
+    summary = grid(tmp_path, True, CELLS, 10)
+    assert_names_each_mistake(summary)
+    assert HELPED in summary.totals.remarks
+    assert REDEPLOYED not in summary.totals.remarks
 
 
 def test_the_corrected_site_passes_although_supervisor_comes_back_only_after_50_s(tmp_path):

@@ -14,13 +14,14 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.wholenes
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.evidence import RunEvidence
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.excuses import starvation
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import (
+    companions,
     dependents,
     roles,
     whole_again,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Symptom
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.site_map import RunMaps
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.site_map import RunMaps, UnitPrograms
 from ansible_collections.foundation.testbed.tests.support.applications import plan_for
 from ansible_collections.foundation.testbed.tests.support.machine_load import STARVED, readings
 from ansible_collections.foundation.testbed.tests.support.simulated_site import site
@@ -53,6 +54,28 @@ def test_a_site_with_exchanged_roles_is_whole_and_one_without_its_link_or_port_i
         ("fail", ["web1", "web2"]),
         ("fail", ["cache1"]),
     ]
+
+
+def with_worker(plan, **ages_s):
+    (unit,) = (group.unit for group in plan.site.peer_groups if group.name == "cache/redis")
+    programs = {"cache1": {unit: UnitPrograms(running=ages_s, companions=ages_s)}}
+    return map_of(plan).model_copy(update={"programs": programs})
+
+
+def test_a_missing_program_fails_also_beside_a_server_that_is_down_unless_it_is_accepted():
+    ledger = [{"event": "unhealthy", "node": "web1", "t_s": 12.0}]
+    accepting = plan_with(accepted_differences={"cache/redis:worker": "It ends by itself."})
+    for plan, judged in ((plan_with(), ("fail", ["cache1"])), (accepting, ("pass", []))):
+        whole = with_worker(plan, worker=60)
+        maps = {"baseline": whole, "before": whole, "after": with_worker(plan)}
+        assert verdicts(companions, plan, ledger, **maps) == [judged]
+
+
+def test_a_program_that_was_missing_before_fails_only_a_boot_of_its_host():
+    reboot = {"id": "hit", "type": "power", "action": "reboot", "at": "2s", "for": "4s"}
+    for plan, judged in ((plan_with(), []), (plan_with(reboot, "cache1"), [("fail", ["cache1"])])):
+        maps = {"before": with_worker(plan), "after": with_worker(plan)}
+        assert verdicts(companions, plan, baseline=with_worker(plan, worker=60), **maps) == judged
 
 
 def test_a_lost_udp_port_that_may_be_random_is_a_note_and_any_other_is_a_failure():

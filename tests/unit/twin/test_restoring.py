@@ -10,10 +10,15 @@ from types import SimpleNamespace
 from unittest import mock
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.agent import run_folders
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.twin_reset import TwinReset
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.hosts import Hosts, Settings
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import REDEPLOYED, Outcome
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
+    HELPED,
+    REDEPLOYED,
+    Outcome,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin import holders, restoring
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.deployed_state import (
     DeployedHost,
@@ -229,6 +234,7 @@ def twin_reset(tmp_path):
             reboot=mock.Mock(),
             switch_off=mock.Mock(return_value=True),
             start_units=mock.Mock(),
+            restore_folders=mock.Mock(side_effect=sorted),
             await_unaided=mock.Mock(return_value=[]),
             await_deployed=mock.Mock(return_value=lack),
             await_health=mock.Mock(return_value=""),
@@ -261,6 +267,42 @@ def test_only_the_episode_for_which_the_playbooks_ran_gets_the_remark_and_the_fa
     assert outcome.remarks == {REDEPLOYED: "the restored site is not healthy: app does not run on web."}
     assert outcome.site.cold_start.host == "web"
     assert completed(twin) == Outcome()
+
+
+def test_a_unit_that_has_failed_in_any_lab_gets_its_folders_and_each_episode_until_the_next_boot_says_so(
+    twin_reset,
+):
+    twin_reset()[0].boots.ask_for_help(["web/app"])
+    twin, _site, playbooks = twin_reset()
+    assert twin.reset("site", {}) == []
+    first, second = completed(twin), completed(twin)
+    assert first.site.cold_start.was_helped
+    assert (second.site.helped, list(second.remarks)) == (["web/app"], [HELPED])
+    playbooks.assert_not_called()
+    twin.boot_unaided()
+    assert completed(twin) == Outcome()
+
+
+def test_a_site_that_its_folders_do_not_help_gets_the_playbooks(twin_reset):
+    twin, site, playbooks = twin_reset(COLD)
+    twin.boots.ask_for_help(["web/app"])
+    twin.reset("site", {})
+    assert (site.await_deployed.call_count, playbooks.call_count) == (1, 1)
+    assert list(completed(twin).remarks) == [REDEPLOYED]
+
+
+def test_the_folders_of_the_deployment_come_back_with_their_modes_but_not_those_of_containers(tmp_path):
+    before = tmp_path / "before"
+    for path in ("app/cache", "app/job.lock", "runc/container", "kept"):
+        (before / path).mkdir(parents=True)
+    (before / "app").chmod(0o2750)
+    (before / "link").symlink_to("app")
+    after = tmp_path / "after"
+    (after / "kept").mkdir(parents=True)
+    folders = run_folders.list_folders(before)
+    created = run_folders.create_missing([*folders, folders[0] | {"path": "../outside"}], after)
+    assert created == [str(after / "app"), str(after / "app/cache")]
+    assert run_folders.list_folders(after)[0] == folders[0]
 
 
 def test_the_boot_of_a_state_that_the_repository_has_outdated_is_no_cold_start(twin_reset):

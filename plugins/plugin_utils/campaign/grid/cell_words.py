@@ -175,6 +175,8 @@ def cell_detail(episode: Episode, runs: CellProgress) -> str:
         sentences.append(f"A unit was still stopping at its end, and took {outcome.site.slow_stop_s:.0f} s.")
     if outcome.site.began_in_outage:
         sentences.append("The site was already down when the fault came.")
+    if outcome.site.helped:
+        sentences.append(f"Its reset created the folders in /run again, for {listed(outcome.site.helped)}.")
     return " ".join(filter(None, [*sentences, _repeat_words(runs)]))
 
 

@@ -114,7 +114,8 @@ class FixTrials:
         trial: _Trial = job.about
         episode = trial.failing.model_copy(update={"outcome": outcome})
         if _missing_part(trial, episode) or not all(
-            self._campaign.accepting.covers(kind, episode.plan) for kind in outcome.failures
+            self._campaign.accepting.covers(kind, episode.plan) or _is_other_finding(trial, outcome, kind)
+            for kind in outcome.failures
         ):
             trial.failed.append(episode)
         elif outcome.inconclusive or outcome.site.began_in_outage:
@@ -149,8 +150,22 @@ class FixTrials:
         if trial.part:
             missing = _missing_part(trial, runs[0])
             return missing.words if missing else f"{trial.part.part} came back"
+        outcome = runs[0].outcome
+        if outcome.failures and all(_is_other_finding(trial, outcome, kind) for kind in outcome.failures):
+            return "only its other finding is left"
         column = all_columns()[self._campaign.cells_of(trial.failing.plan)[0].fault]
         return column.words(runs[0], runs, self._campaign.space)
+
+
+def _is_other_finding(trial: _Trial, outcome: Outcome, kind: str) -> bool:
+    """Return whether a cell has failed in the same way without the fix, for a cause that is not the fix's."""
+    before = trial.failing.outcome.explanations.diagnoses.get(kind)
+    now = outcome.explanations.diagnoses.get(kind)
+    if not (before and now and now.cause and now.cause == before.cause):
+        return False
+    own = trial.owner.diagnosis
+    has_two_sources = len(trial.failing.outcome.failures) > 1 and kind in trial.failing.outcome.failures
+    return has_two_sources and own is not None and own.cause != now.cause and now.remedy not in trial.remedies
 
 
 def _missing_part(trial: _Trial, episode: Episode) -> Missing | None:

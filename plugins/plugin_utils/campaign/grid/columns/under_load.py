@@ -121,6 +121,8 @@ class UnderLoad(Column):
         if shown is None:
             return result
         result.text = self._text(shown, runs)
+        if cell.group and cell.group.name in shown.outcome.site.helped and not runs.failed:
+            result.text += ", with help"
         result.detail = cell_detail(shown, runs)
         result.records = cell_records_name(shown)
         result.hosts = hit_hosts(shown, space)
