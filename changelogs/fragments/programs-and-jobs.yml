@@ -20,6 +20,8 @@ bugfixes:
 minor_changes:
   - A certificate that can expire between two runs of its job, or before a job reloads its server, is a finding.
   - A port that was filtered after the deployment, and is open after a boot, is a finding of the cell ``cold start``.
+  - A program that starts with a unit, beside its main one, and is missing after a fault or a boot, is a finding. Workers on demand are not.
+  - A unit that lacks a folder in ``/run`` after a boot no longer makes each reset of a grid run the playbooks. Its cells say ``with help``.
   - Each program under supervisor is a row of the grid, such as ``worker.supervisor``. Findings name its setting, its task and its log, and offer a fix.
   - Each service of a lingering user is a row of the grid, such as ``web.app.user``.
   - If a host redirects a port, as from 80 to 8080, ``testbed up`` proposes the outer one as the load.

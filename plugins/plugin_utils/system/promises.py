@@ -270,8 +270,8 @@ class LoadAndPromises(HandWritten):
     accepted_failures: Annotated[list[AcceptedFailure], Field(max_length=MOST_CHECKS)] = Field(default=[])
     """Known failures that do not fail a search."""
     accepted_differences: Annotated[dict[str, Text], Field(max_length=MAX_DIFFERENCES)] = Field(default={})
-    """What [need not come back](map.md#full-recovery) after a fault, each with your reason: the ports and
-    links of a unit, such as `db/patroni`, or those of one port, such as `db/patroni:8008`.
+    """What [need not come back](map.md#full-recovery) after a fault, each with your reason: the ports, links
+    and programs of a unit, such as `db/patroni`, or one port or program, such as `db/patroni:8008`.
     """
     accepted_reach: Text | None = None
     """Your reason why a grid may pass with a load that [stays in one tier](map.md#what-the-load-reaches)."""
