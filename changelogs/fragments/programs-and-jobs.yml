@@ -23,7 +23,7 @@ minor_changes:
   - A program that starts with a unit, beside its main one, and is missing after a fault or a boot, is a finding. Workers on demand are not.
   - A unit that lacks a folder in ``/run`` after a boot no longer makes each reset of a grid run the playbooks. Its cells say ``with help``.
   - Each program under supervisor is a row of the grid, such as ``worker.supervisor``. Findings name its setting, its task and its log, and offer a fix.
-  - Each service of a lingering user is a row of the grid, such as ``web.app.user``.
+  - Each service of a lingering user is a row of the grid, such as ``web.app.user``. The grid tries a fix if it is not enabled or not restarted.
   - If a host redirects a port, as from 80 to 8080, ``testbed up`` proposes the outer one as the load.
   - If only a restart of its server has renewed a certificate, the grid says that the server's timer is not tested.
   - The grid finds a job that starts in every minute of one hour, a file that logrotate ignores, and a service that still writes to a deleted log.

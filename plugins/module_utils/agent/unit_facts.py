@@ -14,7 +14,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from ..linux import engine_containers, service_units, supervisor_programs
+from ..linux import engine_containers, service_units, supervisor_programs, user_units
 from ..linux.engine_containers import STARTERS, Container
 from ..linux.supervisor_programs import Program
 from .rotation_hooks import MAX_HOOKS, hooks_in, rotation_files
@@ -65,8 +65,10 @@ def _describe_unit(unit: str) -> dict[str, Any]:
     shipped = {name: shipped_lines(Path(name)) for name in files if name.startswith(PACKAGE_FOLDERS)}
     container = engine_containers.named([unit]).get(unit)
     program = supervisor_programs.named([unit]).get(unit)
+    of_user = user_units.named([unit]).get(unit)
     return {
         **properties,
+        "of_user": of_user and {"user": of_user.user.name, "unit": of_user.own_name},
         "shipped": shipped,
         "container": container and _describe_container(container),
         "program": program and _describe_program(program),

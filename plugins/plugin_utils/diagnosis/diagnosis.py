@@ -18,6 +18,7 @@ from ..records.spelling import FILE_SPELLING
 
 UNIT_NAME = r"[A-Za-z0-9:_.@\\-]{1,255}"
 CONTAINER_NAME = r"[A-Za-z0-9][A-Za-z0-9_.-]{0,200}"
+USER_NAME = r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,99}"
 PATH = r"(/[A-Za-z0-9_.-]{1,100}){1,20}"
 MAX_CONTAINERS = 100
 MAX_LINES = 10
@@ -75,7 +76,14 @@ class ProgramChange(BaseModel):
         str, Field(pattern=r"^(autostart=true|autorestart=true|startretries=[0-9]{1,4})?$")
     ] = ""
     folder: Annotated[str, Field(pattern=r"^(/run/[A-Za-z0-9_][A-Za-z0-9_.-]{0,99})?$")] = ""
-    user: Annotated[str, Field(pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,99}$")] = "root"
+    user: Annotated[str, Field(pattern=f"^{USER_NAME}$")] = "root"
+
+
+class UsersUnit(BaseModel):
+    """A service by the name that it has in the systemd of a lingering `user`."""
+
+    user: Annotated[str, Field(pattern=f"^{USER_NAME}$")]
+    unit: Annotated[str, Field(pattern=f"^{UNIT_NAME}$")]
 
 
 class Remedy(BaseModel):
@@ -91,6 +99,7 @@ class Remedy(BaseModel):
     definitions: Annotated[list[Definition], Field(max_length=MAX_CONTAINERS)] = []
     """The containers that get the restart policy `always`."""
     program: ProgramChange | None = None
+    of_user: UsersUnit | None = None
 
     @model_validator(mode="after")
     def _has_policy_only_for_a_container(self) -> Remedy:

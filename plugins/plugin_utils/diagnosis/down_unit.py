@@ -10,13 +10,15 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from pydantic import ValidationError
+
 from ...module_utils.agent.ledger import LEFT_DOWN
 from ...module_utils.linux.hosted_units import is_hosted
 from ...module_utils.oci.installed import UNIT as CONTAINER_UNIT
 from ..records.exits import Exit
 from ..records.host_facts import UnitFacts
 from ..records.log_lines import LogLine
-from .diagnosis import UNIT_NAME, Remedy, Unrestarted
+from .diagnosis import UNIT_NAME, Remedy, Unrestarted, UsersUnit
 from .scene import Scene
 
 ENDS = {
@@ -108,12 +110,13 @@ class DownUnit:
     ) -> Remedy | None:
         """Return a remedy for all hosts that have this unit, which changes it or another `unit`.
 
-        There is none for a hosted unit, such as a container, or for a unit that a cluster manager owns.
+        There is none for a container or a program, or for a unit that a cluster manager owns.
         """
         unit = unit or self.facts.real_name
         group = self.scene.group(self.node, self.unit)
-        is_system_unit = unit != CONTAINER_UNIT and not is_hosted(unit)
-        is_left_alone = not is_system_unit or unit in self.scene.plan.site.managed_on(self.node)
+        of_user = self._as_users_unit([*of_unit, *of_service]) if unit == self.facts.real_name else None
+        has_unit_file = of_user or (unit != CONTAINER_UNIT and not is_hosted(unit))
+        is_left_alone = not has_unit_file or unit in self.scene.plan.site.managed_on(self.node)
         if group is None or is_left_alone or not re.fullmatch(UNIT_NAME, unit):
             return None
         return Remedy(
@@ -122,7 +125,17 @@ class DownUnit:
             hosts=list(group.nodes),
             unit_settings=list(of_unit),
             service_settings=list(of_service),
+            of_user=of_user,
         )
+
+    def _as_users_unit(self, settings: Sequence[str]) -> UsersUnit | None:
+        """Return a user's service that some settings suit. Its `RuntimeDirectory` would be in /run/user."""
+        if not all(setting.startswith(("Restart", "StartLimit")) for setting in settings):
+            return None
+        try:
+            return UsersUnit.model_validate(self.facts.of_user)
+        except ValidationError:
+            return None
 
 
 def end_words(ended: Exit) -> str:

@@ -37,6 +37,8 @@ class UnitFacts(BaseModel):
     """The lines on restarts in each of the unit's files that is in a folder for packages."""
     container: ContainerFacts | None = None
     program: ProgramFacts | None = None
+    of_user: dict[Literal["user", "unit"], Text] | None = None
+    """For a lingering user's service, the user, and the name that it has in their systemd."""
 
 
 class ProgramFacts(BaseModel):

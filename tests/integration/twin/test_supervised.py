@@ -54,3 +54,45 @@ def test_each_mistake_is_shown_with_its_task_and_no_reset_runs_the_playbooks(tmp
 def test_the_corrected_site_passes_although_supervisor_comes_back_only_after_50_s(tmp_path):
     summary = grid(tmp_path, False, f"{CELLS}; {FURTHER_CELLS}", 0)
     assert sum(cell.state == CellState.PASSED for cell in summary.grid.cells) >= 7
+
+
+USERS_SITE = """
+- hosts: web
+  gather_facts: false
+  tasks:
+    - user: {name: app}
+    - file: {path: /home/app/.config/systemd/user/default.target.wants, state: directory, owner: app}
+    - copy:
+        dest: /home/app/.config/systemd/user/{{ item.name }}.service
+        content: |
+          [Service]
+          ExecStart={{ item.command }}
+          Restart={{ item.restart }}
+          [Install]
+          WantedBy=default.target
+      loop:
+        - {name: feed, command: python3 -m http.server 8000, restart: "no"}
+        - {name: sync, command: sleep infinity, restart: always}
+    - command: loginctl enable-linger app
+    - shell: |
+        systemctl start user@$(id -u app)
+        runuser -u app -- env XDG_RUNTIME_DIR=/run/user/$(id -u app) sh -ec '
+          systemctl --user enable --now feed
+          systemctl --user start sync'
+    - wait_for: {port: 8000}
+"""
+
+
+def test_the_fixes_of_users_services_are_tried_and_pass(tmp_path):
+    (tmp_path / "hosts").write_text(f"[web]\nweb1 ansible_host={ADDRESS}\n")
+    (tmp_path / "site.yml").write_text(USERS_SITE)
+    call(
+        tmp_path, "new", "site", "-i", "hosts", "--playbook", "site.yml", "--load", f"http://{ADDRESS}:8000/"
+    )
+    with cluster(tmp_path, "site"):
+        cells = "web/feed.app.user crashed; all hosts cold start"
+        call(tmp_path, "grid", "--only", cells, "--labs", "2", status=10, timeout_s=1800)
+    fixes = {
+        (one.diagnosis.topic, one.fix and one.fix.has_passed) for one in last_campaign(tmp_path).findings
+    }
+    assert fixes == {(Topic.NOT_RESTARTED, True), (Topic.NOT_ENABLED, True)}

@@ -13,7 +13,7 @@ import yaml
 from ....module_utils.services import short_name
 from ....module_utils.words import counted, listed
 from ..diagnosis import Remedy
-from . import container_tasks, program_tasks
+from . import container_tasks, program_tasks, user_tasks
 from .start_limit import BELOW_A_SECOND, WITH_A_PAUSE, WITHOUT_LIMIT
 
 Task = dict[str, Any]
@@ -81,6 +81,8 @@ def tasks_of(remedy: Remedy) -> list[Task]:
         return program_tasks.change_tasks(remedy.program)
     if remedy.definitions:
         return container_tasks.trial_tasks(remedy)
+    if remedy.of_user:
+        return user_tasks.change_tasks(remedy.of_user, remedy.name, _drop_in(remedy))
     return [*_checks(remedy), *_changes(remedy)]
 
 
@@ -121,15 +123,19 @@ def _assertion(title: str, conditions: list[str], advice: str) -> Task:
     return {"name": title, "ansible.builtin.assert": {"that": conditions, "fail_msg": advice, "quiet": True}}
 
 
+def _drop_in(remedy: Remedy) -> str:
+    content = ""
+    for section, settings in (("Unit", remedy.unit_settings), ("Service", remedy.service_settings)):
+        if settings:
+            content += "".join(f"{line}\n" for line in (f"[{section}]", *settings))
+    return content
+
+
 def _changes(remedy: Remedy) -> list[Task]:
     unit = short_name(remedy.unit)
     if not remedy.settings:
         return [_task(f"Start {unit} at boot", "systemd", name=remedy.unit, enabled=True)]
     folder = f"/etc/systemd/system/{remedy.unit}.d"
-    content = ""
-    for section, settings in (("Unit", remedy.unit_settings), ("Service", remedy.service_settings)):
-        if settings:
-            content += "".join(f"{line}\n" for line in (f"[{section}]", *settings))
     return [
         _task(
             f"Create the folder for the drop-ins of {unit}",
@@ -143,7 +149,7 @@ def _changes(remedy: Remedy) -> list[Task]:
             f"Add a drop-in to {unit}",
             "copy",
             dest=f"{folder}/zz-{remedy.name}.conf",
-            content=content,
+            content=_drop_in(remedy),
             mode="0644",
         ),
         _task("Let systemd read its units again", "systemd", daemon_reload=True),
