@@ -217,6 +217,9 @@ class Lab:
         most = job.chain if can_be_chained(run.plan, self.cluster) else 1
         chain = self._take_chain(run.plan, most)
         problems = self._prepare(run, chain)
+        if self.twin and self.twin.helped and not job.remedies:
+            with run.editing() as state:
+                state.fail_at_boot = self.twin.helped
         if job.remedies and not problems and (problem := self._apply(job.remedies, run)):
             return Outcome(inconclusive=NO_REMEDY, reason=printable(problem, 300)), run.folder
         while not problems:

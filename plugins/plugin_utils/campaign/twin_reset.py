@@ -101,7 +101,7 @@ class TwinReset:
         self.boots = SharedBoots(folder)
         self._doubt = ""
         self._cold_start: ColdStart | None = None
-        self._helped: list[str] = []
+        self.helped: list[str] = []
         """The groups that have got help since the last boot."""
         self.why_redeployed = ""
         """Why the playbooks had to run for the present episode; empty if they did not."""
@@ -131,7 +131,7 @@ class TwinReset:
         self.is_only_restored = not reason
         if not reason:
             return []
-        self._helped = []
+        self.helped = []
         with self._turn():
             if self._interrupted():
                 return [INTERRUPTED]
@@ -185,7 +185,7 @@ class TwinReset:
 
     def _boot(self) -> str:
         self._was_watched = False
-        self._helped = []
+        self.helped = []
         if self.has_just_booted:
             self.has_just_booted = False
             return ""
@@ -203,13 +203,13 @@ class TwinReset:
         if self.boots.failures_in_a_row >= CONFIRMING_FAILURES:
             return "the site does not survive a cold start"
         lack = self._site.await_deployed(self._interrupted)
-        if lack and not self._helped and self._help():  # another lab has watched a boot meanwhile
+        if lack and not self.helped and self._help():  # another lab has watched a boot meanwhile
             lack = self._site.await_deployed(self._interrupted)
         if self._interrupted():
             return INTERRUPTED
         if self._site.is_current():  # else the boot says nothing about the site that is about to be deployed
             self.boots.note(has_failed=lack is not None)
-            self._cold_start = ColdStart(was_helped=bool(self._helped))
+            self._cold_start = ColdStart(was_helped=bool(self.helped))
             if lack:
                 self._cold_start.problem = printable(lack.words, 300)
                 self._cold_start.host = lack.host
@@ -218,8 +218,8 @@ class TwinReset:
     def _help(self) -> bool:
         """Give the hosts of the units that fail in a boot their folders; returns whether any was missing."""
         if groups := self.boots.groups_to_help:
-            self._helped = self._site.restore_folders(groups)
-        return bool(self._helped)
+            self.helped = self._site.restore_folders(groups)
+        return bool(self.helped)
 
     def await_health(self) -> list[str]:
         """Wait for a site that was just deployed; returns the problems."""
@@ -243,10 +243,10 @@ class TwinReset:
         self._queued_s = 0.0
         if self.why_redeployed:
             outcome.remarks[REDEPLOYED] = self.why_redeployed
-        if self._helped:
-            sentence = f"It created the folders in /run again, for {listed(self._helped)}."
+        if self.helped:
+            sentence = f"It created the folders in /run again, for {listed(self.helped)}."
             outcome.remarks[HELPED] = printable(sentence, LONGEST_SENTENCE)
-        outcome.site.helped = list(self._helped)
+        outcome.site.helped = list(self.helped)
         outcome.site.cold_start = self._cold_start
         self.why_redeployed = ""
         self._cold_start = None

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import math
 import threading
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import replace
 
@@ -42,6 +42,14 @@ def missing_parts(
     for difference in differences(before, now, groups):
         if not difference.accepted_by(accepted):
             yield Return(unit=difference.group.unit, missing=difference.words)
+
+
+def lacks_only(now: SiteMap, groups: Sequence[PeerGroup], names: Collection[str]) -> bool:
+    """Return whether some units are down, all are of the named groups, and nothing will start any. Pure."""
+    stopped = stopped_units(now, groups)
+    named = stopped_units(now, [group for group in groups if group.name in names])
+    are_abandoned = all(unit in now.abandoned.get(node, ()) for node, unit in stopped)
+    return bool(stopped) and stopped == named and are_abandoned and not now.problems
 
 
 def watching_return(run: Run, hosts: Hosts, user: User, maps: RunMaps | None) -> AbstractContextManager[None]:
@@ -99,6 +107,8 @@ class _Watcher:
         ]
         self._returned = Return()
         self._serving = Serving(run)
+        self._failed_s = math.inf
+        """Since when only units are down that a boot is known to stop. The judge's wait still follows."""
 
     def watch(self, maps: RunMaps) -> None:
         """Return at the end of the load, or when the episode has got an earlier one."""
@@ -111,11 +121,15 @@ class _Watcher:
                 maps.write(self._run.folder)
             if self._run.state.episode and self._has_served() and self._end():
                 return
+            if self._run.now_s() >= self._failed_s + CALM_S and self._end():
+                return
             look_s = self._run.now_s() + (LOOK_S if self._returned.whole_s is None else CALM_LOOK_S)
 
     def _look(self, before: SiteMap) -> None:
         began_s = self._run.now_s()
         now = self._cartographer.sockets()
+        known = self._run.state.fail_at_boot if self._fault.kind.boots(self._fault.params) else ()
+        self._failed_s = min(self._failed_s, began_s) if lacks_only(now, self._groups, known) else math.inf
         earlier = self._returned
         if now.problems:
             self._returned = earlier.model_copy(update={"whole_s": None})

@@ -66,6 +66,8 @@ class RunState(_Record, RunOptions):
     """Whether the run is one of a campaign: it has no probes and metrics."""
     follows: str = ""
     """The episode before it in its chain; empty if it follows a reset."""
+    fail_at_boot: list[str] = []
+    """The groups that have failed in a watched boot, and run only because a reset has helped them."""
     since_wall_ns: dict[str, int] = {}
     """By node, until when that episode has judged the logs and exits."""
     synced_at_reset: list[str] = []

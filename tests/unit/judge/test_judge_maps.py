@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.returning import lacks_only
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.settled import has_settled
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.wholeness import (
     LEAST_WAIT_S,
@@ -76,6 +77,23 @@ def test_a_program_that_was_missing_before_fails_only_a_boot_of_its_host():
     for plan, judged in ((plan_with(), []), (plan_with(reboot, "cache1"), [("fail", ["cache1"])])):
         maps = {"before": with_worker(plan), "after": with_worker(plan)}
         assert verdicts(companions, plan, baseline=with_worker(plan, worker=60), **maps) == judged
+
+
+@pytest.mark.parametrize(
+    ("down", "abandoned", "is_final"),
+    [
+        (["cache1"], ["cache1"], True),
+        (["cache1"], [], False),
+        (["cache1", "web1"],) * 2 + (False,),
+        ([], [], False),
+    ],
+)
+def test_a_reboot_ends_early_only_if_all_that_is_down_is_known_to_fail_and_has(down, abandoned, is_final):
+    plan = plan_with()
+    whole = map_of(plan)
+    running = whole.running | {node: [] for node in down}
+    now = whole.model_copy(update={"running": running, "abandoned": {n: whole.running[n] for n in abandoned}})
+    assert lacks_only(now, plan.site.peer_groups, ["cache/redis"]) == is_final
 
 
 def test_a_lost_udp_port_that_may_be_random_is_a_note_and_any_other_is_a_failure():
