@@ -12,9 +12,11 @@ import time
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Optional
 
 from ..paths import STATE
 from . import container_streams, unit_jobs
+from .as_service import common_properties
 from .engine_containers import DOCKER, PODMAN, STARTERS, Container, containers
 from .files import sync, write_json
 from .unit_jobs import AT_BOOT, Starter
@@ -106,21 +108,11 @@ def properties(container: Container, starter: Starter) -> dict[str, str]:
     """Return what `systemctl show` would print for a container."""
     pid = container.pid
     job = unit_jobs.next_verb(container.id[:12])
-    active, sub = states_of(container, pid > 0, job, starter)
-    started_us = str(_started_us(container))
+    states = states_of(container, pid > 0, job, starter)
     return {
-        "Id": container.unit,
-        "LoadState": "loaded",
-        "ActiveState": active,
-        "SubState": sub,
-        "MainPID": str(pid),
+        **common_properties(container.unit, states, pid, container.invocation, job, _age_s(container)),
         "NRestarts": str(container.restarts),
-        "InvocationID": container.invocation,
-        "Job": job,
-        "ActiveEnterTimestampMonotonic": started_us,
-        "InactiveExitTimestampMonotonic": started_us,
         "Result": "success" if container.was_stopped else result_of(container.status),
-        "Type": "simple",
         "Transient": "yes" if container.runs_once else "no",
         "Restart": RESTART.get(container.policy, container.policy),
         "UnitFileState": "enabled" if container.policy in starter.policies else "disabled",
@@ -134,12 +126,10 @@ def booted_wall_s() -> float:
     return time.time() - time.clock_gettime(time.CLOCK_BOOTTIME) + ticks / os.sysconf("SC_CLK_TCK")
 
 
-def _started_us(container: Container) -> int:
-    """Return a container's last start on the monotonic clock; 0 if that was before the boot."""
+def _age_s(container: Container) -> Optional[float]:
+    """Return the time since a container's last start; None if that was before the boot."""
     started_s = container.started_ns / 1e9
-    if started_s < booted_wall_s():
-        return 0
-    return max(round((started_s - time.time() + time.monotonic()) * 1e6), 1)
+    return None if started_s < booted_wall_s() else time.time() - started_s
 
 
 def lacks_client(container: Container) -> bool:

@@ -18,6 +18,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Optional
 
+from .files import text_of
+
 SUPERVISOR = "supervisor"
 SUFFIX = f".{SUPERVISOR}.service"
 UNIT_FOLDERS = ("/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system")
@@ -104,7 +106,7 @@ def _commands() -> Iterator[tuple[str, str, str]]:
             paths.setdefault(path.resolve().name, path)
     for unit, path in paths.items():
         drop_ins = sorted(Path(UNIT_FOLDERS[0], f"{unit}.d").glob("*.conf"))
-        text = "\n".join(map(_text, [path, *drop_ins])).replace("\\\n", " ")
+        text = "\n".join(map(text_of, [path, *drop_ins])).replace("\\\n", " ")
         for folder, options in _COMMAND.findall(text)[-1:]:
             files = _FILE_OPTION.findall(options) or [name for name in USUAL_FILES if Path(name).exists()]
             if files:
@@ -155,7 +157,7 @@ def read_definitions(unit: str, client: str, file: str) -> list[Definition]:
 
 def _sections(file: str) -> Sections:
     parser = configparser.RawConfigParser(inline_comment_prefixes=(";", "#"), strict=False)
-    parser.read_string(_text(Path(file)).replace("%(here)s", str(Path(file).parent)))
+    parser.read_string(text_of(Path(file)).replace("%(here)s", str(Path(file).parent)))
     return {name: dict(parser[name]) for name in parser.sections()}
 
 
@@ -211,10 +213,3 @@ def _expand(text: str, values: Optional[Mapping[str, object]] = None) -> str:
         return text % {"host_node_name": socket.gethostname(), **(values or {})}
     except (KeyError, ValueError, TypeError):
         return text
-
-
-def _text(path: Path) -> str:
-    try:
-        return path.read_text(encoding="utf-8", errors="replace")
-    except OSError:
-        return ""

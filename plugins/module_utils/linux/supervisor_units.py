@@ -11,8 +11,10 @@ import subprocess
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass
+from typing import Optional
 
 from . import supervisor_logs, unit_jobs
+from .as_service import common_properties
 from .supervisor_programs import UNKNOWN, Program
 from .unit_jobs import Starter
 
@@ -84,21 +86,11 @@ class ProgramUnit:
         """Return what `systemctl show` would print."""
         program = self.program
         job = unit_jobs.next_verb(self._key)
-        active, sub = states_of(program, job, starter)
-        started_us = str(_started_us(program))
+        states = states_of(program, job, starter)
         return {
-            "Id": program.unit,
-            "LoadState": "loaded",
-            "ActiveState": active,
-            "SubState": sub,
-            "MainPID": str(program.pid),
-            "InvocationID": self.invocation,
-            "Job": job,
-            "ActiveEnterTimestampMonotonic": started_us,
-            "InactiveExitTimestampMonotonic": started_us,
+            **common_properties(program.unit, states, program.pid, self.invocation, job, _age_s(program)),
             "Result": _result(program),
             "ExecMainStatus": str(max(program.status, 0)),
-            "Type": "simple",
             "Restart": RESTART[program.definition.autorestart],
             "OOMPolicy": "continue",  # supervisor takes an OOM kill as any other
             "UnitFileState": "enabled" if program.definition.autostart else "disabled",
@@ -131,12 +123,8 @@ class ProgramUnit:
         return supervisor_logs.last_lines(self.program.logs, since_ns)
 
 
-def _started_us(program: Program) -> int:
-    """Return a program's last start on the monotonic clock; 0 if there was none."""
+def _age_s(program: Program) -> Optional[float]:
+    """Return the time since a program's last start; None if there was none."""
     if program.pid:
-        age_s = time.clock_gettime(time.CLOCK_BOOTTIME) - program.started_ticks / os.sysconf("SC_CLK_TCK")
-    elif program.started_wall_s:
-        age_s = time.time() - program.started_wall_s
-    else:
-        return 0
-    return max(round((time.monotonic() - age_s) * 1e6), 1)
+        return time.clock_gettime(time.CLOCK_BOOTTIME) - program.started_ticks / os.sysconf("SC_CLK_TCK")
+    return time.time() - program.started_wall_s if program.started_wall_s else None
