@@ -244,7 +244,7 @@ class TwinReset:
         if self.why_redeployed:
             outcome.remarks[REDEPLOYED] = self.why_redeployed
         if self.helped:
-            sentence = f"It created the folders in /run again, for {listed(self.helped)}."
+            sentence = f"{listed(self.helped)} got the folders in /run that the boot had lost."
             outcome.remarks[HELPED] = printable(sentence, LONGEST_SENTENCE)
         outcome.site.helped = list(self.helped)
         outcome.site.cold_start = self._cold_start

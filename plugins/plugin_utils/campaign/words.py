@@ -12,7 +12,7 @@ from ...module_utils.words import counted
 from ..judge.rules.lost_writes import NO_DATA
 from ..judge.rules.named_checks import ONLY_CRASHES
 from ..manual import guide_lines
-from ..strategy.outcome import SeenCheck
+from ..strategy.outcome import HELPED, SeenCheck
 from ..strategy.space import Space
 from ..twin.failed_units import sentences_on
 from . import search_words
@@ -137,6 +137,7 @@ def caveats(summary: Summary) -> Iterator[str]:
     yield from (line for line in summary.grid.reach if line != _reason(summary))
     if isinstance(summary, GridSummary):
         yield from summary.boot_notes
+        yield from _counted_remarks(summary, [HELPED])  # a narrow cell has no room for that
     yield from sentences_on(summary.failed_units)
     yield from (suspect.words for suspect in summary.suspects)
     yield from (entry.words for entry in summary.accepted)
@@ -145,7 +146,7 @@ def caveats(summary: Summary) -> Iterator[str]:
 def remarks(summary: Summary) -> Iterator[str]:
     """Yield the caveats, what the runs have noted, and what a campaign without findings is worth."""
     yield from caveats(summary)
-    yield from _counted_remarks(summary, summary.totals.remarks.keys() - _folded_topics(summary))
+    yield from _counted_remarks(summary, summary.totals.remarks.keys() - {HELPED, *_folded_topics(summary)})
     if not summary.checks_data:
         yield NO_DATA
     if summary.findings:
