@@ -47,7 +47,9 @@ def calm_run(without_fault: CellProgress, all_cells: Iterable[CellProgress]) -> 
     has_run = any(episode.plan == CALM_PLAN for episode in without_fault.judged)
     if has_run or without_fault.failed or not without_fault.has_tries_left:
         return None
-    if not any(episode.outcome.site.has_tolerated_errors for cell in all_cells for episode in cell.judged):
+    outcomes = (episode.outcome for cell in all_cells for episode in cell.judged)
+    # The exits of a unit that cannot boot are a finding already.
+    if not any(one.site.has_tolerated_errors and not (one.site.helped and one.failures) for one in outcomes):
         return None
     # After a reset, nothing that an earlier fault has left behind can be the cause.
     return CellRun(Trial("recheck", CALM_PLAN), RunOptions(is_cell=True, needs_reset=True))
