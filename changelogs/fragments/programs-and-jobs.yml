@@ -3,6 +3,7 @@ bugfixes:
   - A challenge is asked where its name leads. A standby passed although the floating address did not have its token.
   - A crashed unit with a ``RestartSec`` above 15 s is judged by the time that it takes, and is no longer inconclusive.
   - A cron job no longer passes if its schedule never fires, or if nothing starts its folder.
+  - The progress line of a grid or a search names what each lab does. On some file systems, it often left that out.
   - A plain ``visudo -c`` succeeds on a twin's hosts.
   - A service that exits while Docker is still starting its containers after a fault is no longer reported as crashing by itself.
   - A silent test that says no, as in ``grep -q ... && alert``, is no longer a finding. A job that a standby skips passes if a peer has run it.

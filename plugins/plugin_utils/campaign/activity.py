@@ -42,7 +42,7 @@ def lab_activities(folder: Path) -> list[LabActivity]:
     activities = {}
     for lab in folder.glob(f"{RUNNING}/[0-9]*"):
         with contextlib.suppress(OSError, ValueError):  # the lab removes its folder before each episode
-            for run in lab.iterdir():
+            for run in filter(Path.is_dir, lab.iterdir()):
                 state = RunState.read(run)
                 step = STEPS.get(state.steps[-1].name, "starting")
                 activities[lab.name] = LabActivity(lab.name, step, state.scenario, run)
