@@ -39,7 +39,8 @@ def program_name(executable: str, arguments: Sequence[str]) -> str:
     The name leaves out options, and the title that a server gives its processes, as those may change.
     """
     name = PurePosixPath(executable.removesuffix(" (deleted)")).name
-    called, *rest = (*arguments, "", "")
+    rest = [*arguments, "", ""]
+    called = rest.pop(0)
     if name == "busybox":
         name = PurePosixPath(called).name
     if _INTERPRETER.fullmatch(name):

@@ -170,7 +170,7 @@ class Scene:
         """Return a line of a unit's log, with the next one if that follows at once."""
         rest = dropwhile(lambda line: (line.at_s, line.text) != (at_s, text), self.log_of(node, unit))
         soon = (line.text for line in rest if line.at_s <= at_s + AT_ONCE_S and _is_programs_own(line))
-        quoted = " | ".join(printable(one, MAX_QUOTED) for one in list(dict.fromkeys(soon))[:2])
+        quoted = " | ".join(printable(one, MAX_QUOTED) for one in list(dict.fromkeys(filter(None, soon)))[:2])
         return f"{self.label(node, unit)} on {self.names(node)}: {quoted}"
 
     def units_on(self, *nodes: str) -> list[tuple[str, str]]:
