@@ -19,6 +19,7 @@ KEYS_OF_OTHER_TOOLS = {
     "molecule_lab/description.py": "registry",
     "remedies/tasks.py": "register",
     "remedies/program_tasks.py": "register",
+    "remedies/user_tasks.py": "register",
     "remedies/container_tasks.py": "register",
 }
 # Here the name is a protocol: of the sql client, or of a store as the load.

@@ -341,3 +341,17 @@ def test_a_cell_equals_itself_and_is_better_only_if_the_way_back_is_worse(one, o
     assert change_of(one, one) == ""
     assert change_of(one, other) != "better" or change_of(other, one) == "worse"
     assert not (one.has_failed and not other.has_failed) or change_of(one, other) == "worse"
+
+
+@pytest.mark.parametrize(("left", "has_passed"), [("program missing", True), ("not restarted", False)])
+def test_a_fix_passes_beside_another_finding_of_its_cell_but_not_beside_its_own(left, has_passed):
+    diagnoses = {"not restarted": NO_RESTART, "program missing": Diagnosis(cause="app lacks worker")}
+
+    def changed(said, job):
+        if "nginx" not in said or (not job.remedies and job.about.trial.purpose == "measure"):
+            return {}
+        kinds = [left] if job.remedies else diagnoses
+        return {"failures": dict.fromkeys(kinds, "Down."), "diagnoses": diagnoses}
+
+    grid = Simulation(space_of(only=["nginx", "crashed"]), lambda _said, _job: 0.0, changed)
+    assert [one.fix.has_passed for one in grid.summary.findings if one.fix] == [has_passed]
