@@ -75,7 +75,7 @@ def _of_one_host(tries: Sequence[JobRun], origins: Sequence[Origin]) -> Item:
         ending = f"with status {last.status}" if last.status else "although its status hides that"
         item.sentence = f"{name} fails {ending}, also after the other jobs."
         causes = (last.hidden, last.mistake, f"It also {flaw}" if flaw else "")
-        item.why = [f"{cause}." for cause in causes if cause]
+        item.why = [_as_sentence(cause) for cause in causes if cause]
         item.log = first.error_line
     elif flaw:
         item.title = f"The job {name} is set up wrongly"
@@ -87,6 +87,11 @@ def _of_one_host(tries: Sequence[JobRun], origins: Sequence[Origin]) -> Item:
     else:
         return item
     return item.model_copy(update={"status": Status.FAILED, "kind": Kind(name, Source.JOB).key})
+
+
+def _as_sentence(clause: str) -> str:
+    """A clause may begin with the name of a program, which keeps its case."""
+    return re.sub(r"^(the|its) ", lambda word: word[0].capitalize(), f"{clause}.")
 
 
 def why_not_checked(tries: Sequence[JobRun]) -> str:
