@@ -29,7 +29,8 @@ OF_A_TIMER = (
 )
 OF_A_SERVICE = (
     "LoadState,ActiveState,SubState,FragmentPath,DropInPaths,ExecStart,ExecStartPre,ExecStartPost,Job,Result,"
-    "RemainAfterExit,ConditionResult,ExecMainStatus,InactiveExitTimestampMonotonic,Requires,Requisite,BindsTo"
+    "RemainAfterExit,ConditionResult,ConditionTimestampMonotonic,ExecMainStatus,InactiveExitTimestampMonotonic,"
+    "Requires,Requisite,BindsTo"
 )
 STARTED = "InactiveExitTimestampMonotonic"
 AT_REST = ("inactive", "failed")
@@ -82,7 +83,7 @@ def _job_of(name: str, timer: Properties, user: str) -> Job:
     calendar = re.findall(r"OnCalendar=([^;]*);", timer.get("TimersCalendar", ""))
     is_random = timer.get("RandomizedDelayUSec") != "0" or "sleep" in " ".join([commands, *scripts.values()])
     handle = {"service": unit, "user": user, "was_running": service.get("SubState") == "running"}
-    if timer.get("ConditionResult") == "no" and timer.get("ConditionTimestampMonotonic") != "0":
+    if _has_unmet_condition(timer):
         handle["obstacle"] = "a condition of its timer does not hold in a twin"
     elif not unit.endswith(".service") and timer.get("ActiveState") == "active":
         handle["obstacle"] = f"it starts {unit}, which is no service"
@@ -97,6 +98,11 @@ def _job_of(name: str, timer: Properties, user: str) -> Job:
         is_own=timer.get("FragmentPath", "").startswith(("/etc/", "/home/", "/root/")),
         mentions_acme=mentions_acme([name, commands, *scripts.values()]),
     )
+
+
+def _has_unmet_condition(unit: Properties) -> bool:
+    """The result is also `no` as long as systemd has never tested the conditions."""
+    return unit.get("ConditionResult") == "no" and unit.get("ConditionTimestampMonotonic") != "0"
 
 
 def _flaw_of(calendar: Sequence[str]) -> str:
@@ -157,7 +163,7 @@ def job_state(handle: dict[str, Any]) -> JobState:
     is_at_rest = service.get("ActiveState") in AT_REST or service.get("SubState") == "exited"
     if service.get("Job") or not (is_at_rest or has_failed):
         return RUNNING
-    is_skipped = service.get("ConditionResult") == "no" or service.get("Result") == "exec-condition"
+    is_skipped = _has_unmet_condition(service) or service.get("Result") == "exec-condition"
     if is_skipped or service.get(STARTED) == handle["earlier_start"]:
         failure = None if is_skipped else _failed_requirement(service, handle)
         obstacle = "a condition of its service is not met, or a mount or a device is missing"

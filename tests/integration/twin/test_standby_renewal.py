@@ -41,7 +41,13 @@ SITE = """
 - import_playbook: renew.yml
 - hosts: web2
   gather_facts: false
-  vars: {units: /home/app/.config/systemd/user, jobs: {fine: /bin/true, failing: /bin/ls /no/such/folder}}
+  vars:
+    units: /home/app/.config/systemd/user
+    jobs:
+      fine: /bin/true
+      failing: /bin/ls /no/such/folder
+      needy: "/bin/true\\n[Unit]\\nRequires=failing.service\\nAfter=failing.service"
+      skipped: "/bin/false\\n[Unit]\\nConditionPathExists=/no/such/folder"
   tasks:
     - user: {name: app}
     - file: {path: "{{ units }}/timers.target.wants", state: directory}
@@ -76,7 +82,8 @@ def site(tmp_path_factory):
 
 def test_the_timers_of_a_lingering_user_run(site):
     jobs = by_name(rehearse(site, NAME, "jobs", 10))
-    assert (jobs["fine.timer of app"].status, jobs["failing.timer of app"].status) == ("passed", "failed")
+    statuses = {"fine": "passed", "failing": "failed", "needy": "failed", "skipped": "not checked"}
+    assert {name: jobs[f"{name}.timer of app"].status for name in statuses} == statuses
     assert "/no/such/folder" in jobs["failing.timer of app"].log
 
 
