@@ -32,7 +32,7 @@ SITE = """
         mode: "0755"
         content: |
           #!/bin/sh
-          timeout 15 tail -f /dev/null &
+          timeout 25 tail -f /dev/null &
           python3 /opt/app.py work $1 > /dev/null 2>&1 &
           exec python3 /opt/app.py serve
     - copy:
@@ -46,18 +46,22 @@ SITE = """
         dest: /etc/systemd/system/{{ item.name }}.service
         content: |
           [Service]
-          ExecStart=/opt/app {{ item.lock }}
+          ExecStart={{ item.command }}
           Restart=always
           [Install]
           WantedBy=multi-user.target
-      loop: [{name: sound, lock: ""}, {name: stale, lock: /dev/shm/stale.lock}]
+      loop:
+        - {name: sound, command: /opt/app}
+        - {name: stale, command: /opt/app /dev/shm/stale.lock}
+        - {name: cron-jobs, command: /usr/sbin/cron -f}  # the base system's own unit gets no row
     - shell: |
         set -e
         systemctl daemon-reload
-        systemctl enable --now sound stale
+        systemctl disable --now cron
         systemctl restart nginx apache2 postgresql $(basename /lib/systemd/system/php*-fpm.service)
-        until [ $(date +%S) -ge 55 ]; do sleep 1; done
-        systemctl restart postfix dovecot cron
+        until [ $(date +%S) -ge 52 -a $(date +%S) -le 56 ]; do sleep 1; done
+        systemctl restart postfix dovecot
+        systemctl enable --now sound stale cron-jobs
         python3 -c '
         import imaplib, smtplib
         smtplib.SMTP("localhost").sendmail("root@localhost", "root@localhost", "Hello")
@@ -85,7 +89,8 @@ def test_only_a_worker_that_has_started_with_its_unit_must_come_back(tmp_path):
         )
         programs = DeployedState.read(LabPaths(STATE_DIR, testbed_id).home).site_map.programs["web1"]
     assert all(any(unit.startswith(server) for unit in programs) for server in SERVERS)
-    assert {"qmgr", "smtpd", "anvil", "tail"} <= {name for own in programs.values() for name in own.running}
+    assert {"qmgr", "smtpd", "auth"} <= {name for own in programs.values() for name in own.running}
+    assert "tail" in programs["cron-jobs.service"].running
     lasting = {
         (unit, name)
         for unit, own in programs.items()
