@@ -63,10 +63,22 @@ def missing_programs(
         if not (having and is_known) or stopped_units(now, [group]) or differences(baseline, now, [group]):
             continue
         for program, nodes in having.items():
-            ages_s = {node: programs_on(now, node, group.unit).running.get(program) for node in group.nodes}
-            back = [node for node, age_s in ages_s.items() if age_s is not None and age_s >= back_s]
+            ages_s = {node: _ages_s(baseline, now, node, group.unit, program) for node in group.nodes}
+            back = [node for node, own in ages_s.items() if any(age_s >= back_s for age_s in own)]
             if len(back) < len(nodes):
                 yield MissingProgram(group, program, [node for node in nodes if node not in back])
+
+
+def _ages_s(baseline: SiteMap, now: SiteMap, node: str, unit: str, program: str) -> Iterator[float]:
+    """Yield the age of a unit's program, and that in each unit of its host which has taken it over.
+
+    A shared daemon, such as Erlang's epmd, runs in whichever unit has needed it first.
+    """
+    for other, own in now.programs[node].items():
+        if program in own.running and (
+            other == unit or program not in programs_on(baseline, node, other).running
+        ):
+            yield own.running[program]
 
 
 def _confirmed_ages(baseline: SiteMap, later: SiteMap) -> Iterator[tuple[str, str, str, float]]:

@@ -115,3 +115,12 @@ def test_a_young_companion_is_watched_until_it_has_ended_or_lasted(monkeypatch, 
     baseline = wholeness.await_companions(first, cartographer, lambda: False)
     assert cartographer.sockets.call_count == len(later)
     assert bool(list(missing_programs(baseline, site(), [GROUP]))) == is_demanded
+
+
+@pytest.mark.parametrize(("other_had", "is_missing"), [({}, False), ({"indexer": 40}, True)])
+def test_another_unit_may_take_a_program_over_but_its_own_one_does_not_count(other_had, is_missing):
+    baseline = site(web1=40)
+    baseline.programs["web1"]["other.service"] = UnitPrograms(running=other_had)
+    now = site()
+    now.programs["web1"]["other.service"] = UnitPrograms(running={"indexer": 9})
+    assert bool(list(missing_programs(baseline, now, [GROUP]))) == is_missing
