@@ -62,9 +62,10 @@ options:
     type: int
   unit:
     description:
-      - 'Only for C(descriptors) and C(oom): the service to hit. Default: the first one of the node''s
-        system.'
-    type: str
+      - 'Only for C(descriptors) and C(oom): the service to hit, or for C(oom) several. Default:
+        the first one of the node''s system.'
+    type: list
+    elements: str
 """
 
 EXAMPLES = r"""

@@ -79,7 +79,7 @@ class Simulation:
             job = self.ends_next(running)
             running.remove(job)
             self.jobs.append(job)
-            assert in_copies == bool(job.remedies)
+            assert job.remedies or not in_copies
             work.record(job, self.outcome(job), None)
 
     def outcome(self, job):
@@ -105,9 +105,13 @@ class Simulation:
             "connections": [("lb2", "web1")],
             "holders": {FLOATING: "lb2"},
             "cost": cost,
-            "follows": f"own-{self.jobs[-2].about.number}" if job.chain > 1 and len(self.jobs) > 1 else "",
+            "follows": self.followed_by(job),
         }
         return flat_outcome(**fields | self.changed(said, job))
+
+    def followed_by(self, job):
+        earlier = [other for other in self.jobs[:-1] if not other.remedies]
+        return f"own-{earlier[-1].about.number}" if job.chain > 1 and earlier else ""
 
     def cell(self, row, column):
         return next(cell for cell in self.summary.grid.cells if (cell.row, cell.column) == (row, column))

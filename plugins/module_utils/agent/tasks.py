@@ -58,6 +58,7 @@ from .store_relay import route_to_relay, start_relay
 from .store_tasks import ask_server, create_place, read_back, remove_places, survey_store
 from .unit import start_unit
 from .unit_facts import describe
+from .unit_needs import unit_needs
 
 Answer = dict[str, Any]
 PIECE_BYTES = 2**21
@@ -419,6 +420,7 @@ OF_A_TWIN = (
     addresses,
     survey,
     wake_units,
+    unit_needs,
     describe,
     after_boot,
     restore_folders,

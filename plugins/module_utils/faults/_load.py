@@ -106,18 +106,18 @@ def hold_memory(job: Mapping[str, Any], lease: Lease) -> None:
 
 
 def lead_to_oom(job: Mapping[str, Any], lease: Lease) -> None:
-    """Allocate memory until the kernel has killed the process `pid`.
+    """Allocate memory until the kernel has killed the processes `pids`.
 
     The kernel fills each large piece in one call. Between small ones, this program would wait for its own
-    code, which the kernel keeps dropping instead of killing. If a piece needs a second victim, that is this
-    program: its score puts it above every process but `pid`.
+    code, which the kernel keeps dropping instead of killing. If a piece needs a further victim, that is this
+    program: its score puts it above every process but the `pids`.
     """
     stat = own_limits.group_file("memory", "memory.stat", "memory.stat")
     of_others = own_limits.key_of(stat, "total_rss") or own_limits.key_of(stat, "anon") or 0
     _set_own("oom_score_adj", str(900 * of_others // job["bytes"]))
-    victim = processes.read_process(job["pid"])
+    victims = list(filter(None, map(processes.read_process, job["pids"])))
     pieces: list[mmap.mmap] = []
-    while victim and processes.lives(victim) and len(pieces) * OOM_PIECE < job["bytes"] and lease.wait(0):
+    while any(map(processes.lives, victims)) and len(pieces) * OOM_PIECE < job["bytes"] and lease.wait(0):
         pieces.append(mmap.mmap(-1, OOM_PIECE, mmap.MAP_PRIVATE | MAP_POPULATE))
     say(held=len(pieces) * OOM_PIECE)
 

@@ -27,26 +27,57 @@ SQUEEZE_STEP = 1 / 8
 ALIKE_FOR_BOTH = ("no", "always", "on-failure", "on-abnormal", "on-watchdog")
 
 
+class Victim:
+    """The main process of a unit, and the unit's own control group if that has a memory limit to lower."""
+
+    def __init__(self, unit: str):
+        (state,) = service_units.show([unit])
+        main_pid = service_units.server_pid(state)
+        main = processes.read_process(main_pid) if main_pid else None
+        self.unit = unit
+        self.was_wanted = state.wanted
+        self.process = main or next(iter(processes.of_units([unit])), None)
+        self.group = group_of(unit)
+        self.misled_policy = ""
+        if self.group is None:
+            self.misled_policy = misled_policy(service_units.properties(unit, ("Restart", "OOMPolicy")))
+
+    @property
+    def lives(self) -> bool:
+        """Whether the process is still there."""
+        return self.process is not None and processes.lives(self.process)
+
+    def undo(self) -> dict[str, Any]:
+        """Return the process with its OOM score, and the unit with its memory limit."""
+        process = self.process
+        return {
+            "unit": self.unit,
+            "was_wanted": self.was_wanted,
+            "victim": process and {"pid": process.pid, "start": process.start, "score": _score(process.pid)},
+            "group": str(self.group) if self.group else None,
+            "group_max": _limit(self.group, "memory.max"),
+            "group_swap_max": _limit(self.group, "memory.swap.max"),
+        }
+
+
 class OomPress(Press):
-    """Makes the kernel kill the main process of a unit for lack of memory."""
+    """Makes the kernel kill the main process of each of some units for lack of memory."""
 
     def __init__(self, name: str, program: Mapping[str, Any], left_s: float):
         super().__init__(name, program, left_s)
-        self.unit: str = program["unit"]
-        self.victim: Optional[Process] = None
+        self.victims: list[Victim] = []
         self.kills = self.kills_after = 0
         self.limit = own_limits.memory_limit() or 0
         self.kill_ms: Optional[float] = None
         self.highest = 0
-        self.own_group: Optional[Path] = None
         self.result = ""
-        self.misled_policy = ""
 
     @staticmethod
     def capable(program: Mapping[str, Any]) -> list[str]:
-        """Check that the unit runs, that it or the node has a memory limit, and that kills are counted."""
-        reasons = not_running(program["unit"])
-        if own_limits.memory_limit() is None and group_of(program["unit"]) is None:
+        """Check that the units run, that they or the node have a memory limit, and that kills are counted."""
+        units = _units_of(program)
+        reasons = [reason for unit in units for reason in not_running(unit)]
+        if own_limits.memory_limit() is None and not all(map(group_of, units)):
             reasons.append(NO_LIMIT.format("memory"))
         if own_limits.oom_kills() is None:
             reasons.append(
@@ -55,119 +86,122 @@ class OomPress(Press):
         return reasons
 
     def before(self) -> dict[str, Any]:
-        """Return the victim with its OOM score, and the unit with its memory limit."""
-        (state,) = service_units.show([self.unit])
-        main_pid = service_units.server_pid(state)
-        main = processes.read_process(main_pid) if main_pid else None
-        self.victim = main or next(iter(processes.of_units([self.unit])), None)
-        self.own_group = group_of(self.unit)
-        if self.own_group is None:
-            self.misled_policy = misled_policy(service_units.properties(self.unit, ("Restart", "OOMPolicy")))
-        score = _score(self.victim.pid) if self.victim else 0
-        return {
-            "unit": self.unit,
-            "was_wanted": state.wanted,
-            "victim": {"pid": self.victim.pid, "start": self.victim.start, "score": score}
-            if self.victim
-            else None,
-            "group": str(self.own_group) if self.own_group else None,
-            "group_max": _limit(self.own_group, "memory.max"),
-            "group_swap_max": _limit(self.own_group, "memory.swap.max"),
-        }
+        """Return what a revert must restore of each victim."""
+        self.victims = [Victim(unit) for unit in _units_of(self.program)]
+        first, *further = (victim.undo() for victim in self.victims)
+        return {**first, "further": further}
 
     def apply(self) -> None:
-        """Make the kernel kill the victim; raises RuntimeError if it does not."""
-        if self.victim is None:
-            raise RuntimeError(f"{self.unit} no longer has a process")
+        """Make the kernel kill the victims; raises RuntimeError if it does not."""
         self.kills = own_limits.oom_kills() or 0
         self.began_s = time.monotonic()
-        set_score(self.victim, FIRST)
-        if self.own_group is not None:
-            self._squeeze(self.own_group)
+        for victim in self.victims:
+            if victim.process is None:
+                raise RuntimeError(f"{victim.unit} no longer has a process")
+            set_score(victim.process, FIRST)
+        for victim in self.victims:
+            if victim.group is not None:
+                self._squeeze(victim.group)
+        if sharing := [victim.process.pid for victim in self.victims if victim.process and not victim.group]:
+            self._lead(sharing)
         else:
-            self._lead(self.victim)
+            self._await_kills()
         if self.kill_ms is None:
-            raise RuntimeError(
-                f"the kernel did not kill {self.victim.name} ({self.victim.pid}) within {KILL_S:g} s"
-            )
+            unit = next((victim.unit for victim in self.victims if victim.lives), self.victims[0].unit)
+            raise RuntimeError(f"the kernel did not kill the main process of {unit} within {KILL_S:g} s")
         self.kills_after = own_limits.oom_kills() or 0
 
     def _squeeze(self, group: Path) -> None:
-        """Lower the unit's own memory limit step by step until the kernel kills, and then restore it.
+        """Lower a unit's own memory limit step by step until the kernel kills, and then restore it.
 
         Each write waits for the kernel to reclaim or kill, so an idle unit is hit too.
         """
         limits = {name: _limit(group, name) for name in ("memory.max", "memory.swap.max")}
-        self.highest = int((group / "memory.current").read_text())
+        self.highest = max(self.highest, int((group / "memory.current").read_text()))
+        kills = own_limits.oom_kills()
         try:
             _set_limit(group, "memory.swap.max", "0")
-            while (own_limits.oom_kills() or 0) == self.kills and time.monotonic() < self.began_s + KILL_S:
+            while own_limits.oom_kills() == kills and time.monotonic() < self.began_s + KILL_S:
                 used = int(_limit(group, "memory.current") or 0)
                 _set_limit(group, "memory.max", str(int(used * (1 - SQUEEZE_STEP))))
         finally:
             for name, value in limits.items():
                 _set_limit(group, name, value)
-        self._await_kill()
 
-    def _lead(self, victim: Process) -> None:
+    def _lead(self, pids: list[int]) -> None:
         """Use up the node's memory."""
-        job = {"resource": "oom", "pid": victim.pid, "bytes": self.limit + 2**26, "left_s": KILL_S}
+        job = {"resource": "oom", "pids": pids, "bytes": self.limit + 2**26, "left_s": KILL_S}
         self.child = _load.Child(self.name, job)
         try:
-            self._await_kill()
+            self._await_kills()
         finally:
             self.child.end()
             self.highest = max(self.highest, own_limits.memory_used() or 0)
 
-    def _await_kill(self) -> None:
-        """Wait until the victim is gone and the kernel has counted the kill."""
-        while self.victim is not None and time.monotonic() < self.began_s + KILL_S:
+    def _await_kills(self) -> None:
+        """Wait until the victims are gone, and the kernel has counted a kill for each."""
+        while time.monotonic() < self.began_s + KILL_S:
             if self.child is not None:
                 self.highest = max(self.highest, own_limits.memory_used() or 0)
-            if not processes.lives(self.victim) and (own_limits.oom_kills() or 0) > self.kills:
+            if self._are_gone and (own_limits.oom_kills() or 0) >= self.kills + len(self.victims):
                 self.kill_ms = round((time.monotonic() - self.began_s) * 1000, 1)
                 return
             time.sleep(0.01)
 
+    @property
+    def _are_gone(self) -> bool:
+        return all(victim.process and not victim.lives for victim in self.victims)
+
     def evidence(self) -> dict[str, Any]:
-        """Return whether the victim is gone, and the kernel's count of kills."""
-        gone = self.victim is not None and not processes.lives(self.victim)
+        """Return whether the victims are gone, the kernel's count of kills, and details on the first."""
+        first = self.victims[0]
         killed = self.kills_after - self.kills
         if not self.result:
-            result = service_units.properties(self.unit, ["Result"]).get("Result", "")
+            result = service_units.properties(first.unit, ["Result"]).get("Result", "")
             self.result = result if result != "success" else ""
+        misled = {victim.unit: victim.misled_policy for victim in self.victims if victim.misled_policy}
         return {
-            "present": gone and self.kill_ms is not None,
-            "effective": gone and killed > 0,
-            "victim": self.victim.as_record() if self.victim else None,
+            "present": self._are_gone and self.kill_ms is not None,
+            "effective": self._are_gone and killed >= len(self.victims),
+            "victim": first.process.as_record() if first.process else None,
+            "units": {victim.unit: {"hit": int(not victim.lives)} for victim in self.victims},
             "killed_by_kernel": killed,
             "kill_ms": self.kill_ms,
             "used_highest": self.highest,
             "limit": self.limit,
             "unit_result": self.result,
-            **({"misled_policy": {self.unit: self.misled_policy}} if self.misled_policy else {}),
+            **({"misled_policy": misled} if misled else {}),
             "mechanism": "the service's own limit"
-            if self.own_group
+            if first.group
             else "the node's limit, with the service as first victim",
         }
 
     @staticmethod
     def revert(undo: Mapping[str, Any]) -> None:
-        """Restore the OOM score and the memory limit, and start the unit again."""
+        """Restore the OOM scores and the memory limits, and start the units again."""
         _load.kill_marked(undo["name"])
-        victim = undo["victim"]
-        process = living(victim["pid"], victim["start"]) if victim else None
-        if process is not None:
-            set_score(process, victim["score"])
-        if undo["group"] is not None:
-            _set_limit(Path(undo["group"]), "memory.max", undo["group_max"])
-            _set_limit(Path(undo["group"]), "memory.swap.max", undo.get("group_swap_max"))
-        (state,) = service_units.show([undo["unit"]])
-        if undo["was_wanted"] and not state.wanted:
-            service_units.systemctl("reset-failed", "--", undo["unit"])
-            service_units.start([undo["unit"]])
-        elif undo["was_wanted"] and service_units.is_emptied(state):
-            service_units.start([undo["unit"]], "restart")
+        for victim in (undo, *undo.get("further", ())):
+            _restore(victim)
+
+
+def _units_of(program: Mapping[str, Any]) -> list[str]:
+    return list(program.get("units") or [program["unit"]])
+
+
+def _restore(victim: Mapping[str, Any]) -> None:
+    record = victim["victim"]
+    process = living(record["pid"], record["start"]) if record else None
+    if process is not None:
+        set_score(process, record["score"])
+    if victim["group"] is not None:
+        _set_limit(Path(victim["group"]), "memory.max", victim["group_max"])
+        _set_limit(Path(victim["group"]), "memory.swap.max", victim.get("group_swap_max"))
+    (state,) = service_units.show([victim["unit"]])
+    if victim["was_wanted"] and not state.wanted:
+        service_units.systemctl("reset-failed", "--", victim["unit"])
+        service_units.start([victim["unit"]])
+    elif victim["was_wanted"] and service_units.is_emptied(state):
+        service_units.start([victim["unit"]], "restart")
 
 
 def group_of(unit: str) -> Optional[Path]:

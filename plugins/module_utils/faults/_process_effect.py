@@ -51,7 +51,8 @@ class Effect:
             "without_unit": sum(not own_unit(process) for process in hit),
             "processes": [process.as_record() for process in hit[-NAMED:]],
             "units": {
-                name: _unit_figures(self.before[name], self.now[name], last_hit_s) for name in self.now
+                name: {"hit": self.hits.by_unit[name], **_unit_figures(self.before[name], state, last_hit_s)}
+                for name, state in self.now.items()
             },
         }
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import signal
 import time
+from collections import Counter
 from typing import Callable
 
 from ..linux import processes
@@ -22,13 +23,18 @@ class Hits:
 
     def __init__(self, targets: Callable[[], list[Process]]):
         self.targets = targets
-        self.count = 0
+        self.by_unit: Counter[str] = Counter()
         self.rounds = 0
         self.last_round_s = 0.0
         self.looks = {"all_stopped": 0, "some_running": 0}
         self.seen_stopped: dict[tuple[int, int], Process] = {}
         self._hit: dict[tuple[int, int], Process] = {}
         self._set_going: set[int] = set()
+
+    @property
+    def count(self) -> int:
+        """How many processes were signalled."""
+        return sum(self.by_unit.values())
 
     def latest(self) -> list[Process]:
         """Return the signalled processes, but only the latest if there are very many."""
@@ -40,7 +46,8 @@ class Hits:
 
     def note(self, process: Process) -> None:
         """Record a process as signalled."""
-        self.count += process.key not in self._hit
+        if process.key not in self._hit:
+            self.by_unit[process.unit] += 1
         self._hit[process.key] = process
         while len(self._hit) > REMEMBERED:
             del self._hit[next(iter(self._hit))]

@@ -18,7 +18,7 @@ from ..fault import UNIT, Context, Fault, Row, Targets
 from ..fault_variant import Cell, Variant, levels
 from ..linux import service_units
 from ..mistake import Mistake
-from ..values import Parameter, choice, parse_bandwidth, percentage, text, whole
+from ..values import Parameter, choice, many, parse_bandwidth, percentage, text, whole
 from . import _load, _press, _press_descriptors, _press_oom
 from ._press_unit import ACTIVE
 from ._process_words import unit
@@ -107,9 +107,9 @@ class Pressure(Fault):
             phrase="{} tasks left",
         ),
         "unit": Parameter(
-            unit,
-            "Only for `descriptors` and `oom`: the service to hit. Default: the first one of the node's "
-            "system",
+            many(unit),
+            "Only for `descriptors` and `oom`: the service to hit, or for `oom` several. Default: the first "
+            "one of the node's system",
         ),
     }
     probe_needs: ClassVar[str] = UNIT
@@ -167,6 +167,8 @@ class Pressure(Fault):
             if key != "resource" and key not in OWN_PARAMETERS[resource]:
                 owners = ", ".join(name for name, own in OWN_PARAMETERS.items() if key in own)
                 yield Mistake(key, given=f"for {resource}", allowed=f"for {owners}")
+        if resource == "descriptors" and len(params.get("unit", ())) > 1:
+            yield Mistake("unit", given="several for descriptors", allowed="one")
         if resource == "memory" and not params.get("target", 101) <= MOST_MEMORY:
             allowed = (
                 f"a percentage up to {MOST_MEMORY:g} for memory (for a kill by the kernel, use resource: oom)"
@@ -219,9 +221,10 @@ class Pressure(Fault):
                     raise Mistake(
                         "unit", given=f"none, and no system with units runs on {name}", allowed="a unit"
                     )
-                own["unit"] = units[0]
-            if "unit" in own:
-                cluster.require_units(name, [own["unit"]])
+                own["unit"] = units[:1]
+            if chosen := own.pop("unit", None):
+                cluster.require_units(name, chosen)
+                own.update({"unit": chosen[0]} if len(chosen) == 1 else {"units": list(chosen)})
             if "path" in own:
                 own["path"] = cluster.disk_path(name, own["path"]) or DEFAULT_PATH
             programs[name] = {"resource": resource, **{k: v for k, v in own.items() if v is not None}}
@@ -282,14 +285,13 @@ class Pressure(Fault):
         return [undo["trace"] for undo in self.leftovers() if undo["name"] == self.name]
 
     async def recovered(self) -> bool:
-        """Whether the unit that the kernel killed runs again."""
+        """Whether the units that the kernel killed run again."""
         undo = self.undo()
-        if not undo.get("was_wanted"):
-            return True
+        units = [victim["unit"] for victim in (undo, *undo.get("further", ())) if victim.get("was_wanted")]
         deadline_s = time.monotonic() + RECOVERY_S
         while time.monotonic() < deadline_s:
-            states = await asyncio.to_thread(service_units.show, [undo["unit"]])
-            if states[0].up:
+            states = await asyncio.to_thread(service_units.show, units)
+            if all(state.up for state in states):
                 return True
             await asyncio.sleep(0.1)
         return False

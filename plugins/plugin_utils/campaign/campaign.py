@@ -105,7 +105,8 @@ class Campaign(ABC):
 
     def is_exploring(self, episode: Episode) -> bool:
         """Return whether the faults of an episode may come late. That would shorten a measured outage."""
-        measures_outage = episode.trial.purpose == "cell" or judges_outage(episode.plan, self.space)
+        is_of_cells = episode.trial.purpose in ("cell", "shared")
+        measures_outage = is_of_cells or judges_outage(episode.plan, self.space)
         return episode.trial.searches and not measures_outage
 
     def _wants_map(self, episode: Episode) -> bool:

@@ -117,11 +117,9 @@ def _fix_rows(finding: Certificate, remedies: Sequence[Remedy], folder: str) -> 
     file = PurePath(folder, FIXES, file_name(*remedies))
     yield "fix", f"{remedies_words(remedies)}. The tested {content} are in {file}"
     passed = _passed_trials(finding)
-    result = f"{passed[0].cell} passed twice in a copy ({passed[0].text})"
+    result = f"{passed[0].cell} passed in a copy ({passed[0].text})"
     if len(passed) > 1:
-        result = (
-            f"{counted(len(passed), 'cell')} passed twice in a copy: {listed([fix.cell for fix in passed])}"
-        )
+        result = f"{counted(len(passed), 'cell')} passed in a copy: {listed([fix.cell for fix in passed])}"
     are_all_named = not any(part.fix and part.fix.has_failed for part in finding.parts)
     yield "", f"With them, {result}.{' No other cell was tried with them.' if are_all_named else ''}"
     warnings = (warning for remedy in remedies for warning in warnings_of(remedy))

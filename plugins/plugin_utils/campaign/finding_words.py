@@ -141,7 +141,9 @@ def _cell_rows(finding: Certificate, summary: Summary) -> Iterator[Row]:
     runs = f"in {fresh.failed} of {counted(fresh.runs, 'run')}"
     if summary.resets_system:
         runs += " from a fresh state"
-    if finding.chained > 1:
+    if finding.rate.runs == 1 and finding.diagnosis and finding.diagnosis.is_recorded_setting:
+        yield "seen", "once; the setting explains it"
+    elif finding.chained > 1:
         yield "seen", f"after other cells, and {runs}" if fresh.runs else "once, after other cells"
     else:
         yield "seen", runs if fresh.runs else "once"
@@ -175,7 +177,10 @@ def early_text(finding: Certificate) -> str:
     diagnosis = finding.diagnosis or Diagnosis()
     own += explaining_rows(diagnosis.model_copy(update={"why": diagnosis.why or [finding.sentence]}))
     lines = (f"  {label:<10}{text}" for label, text in own)
-    return "\n".join([f"✗? {problem_title(finding)} (not yet repeated)", *lines])
+    title = problem_title(finding)
+    return "\n".join(
+        [f"✗ {title}" if diagnosis.is_recorded_setting else f"✗? {title} (not yet repeated)", *lines]
+    )
 
 
 def in_order(summary: Summary) -> list[Certificate]:

@@ -217,7 +217,7 @@ class Labs:
             ):
                 if job.options.runs_alone:
                     self._waiting = job
-                else:
+                elif not (job.remedies and slot is self._slots.get(1)):  # it is offered again, to a copy
                     slot.start(job)
         self._switch_off_idle_copies()
         busy = [slot for slot in self._slots.values() if not slot.is_quiet]

@@ -11,6 +11,7 @@ from pydantic import BaseModel, TypeAdapter
 
 from ...module_utils.fault_variant import Cell
 from ...module_utils.record_format import CAMPAIGN_FORMAT
+from ..strategy.cell_id import CellId
 from ..strategy.durations import sample_plan
 from ..strategy.fault_plan import LEADER, DrawnFault, FaultPlan, Load
 from ..strategy.first_start import SYNC_FIRST
@@ -104,6 +105,8 @@ class StoredEpisode(BaseModel):
     without: int = 0
     finding: Count = 0
     """The number of its finding among those of its `kind`."""
+    cells: tuple[CellId, ...] = ()
+    """Those that have shared it."""
     seed: int
     round: int | None = None
     at_s: float = 0.0
@@ -114,16 +117,17 @@ class StoredEpisode(BaseModel):
     @classmethod
     def of(cls, episode: Episode, space: Space) -> StoredEpisode:
         """Return the line of an episode."""
-        purpose, plan, kind, without, finding = episode.trial
+        purpose, plan, kind, without, finding, cells = episode.trial
         return cls(
             format=CAMPAIGN_FORMAT, number=episode.number, purpose=purpose, kind=kind, without=without,
             plan=StoredPlan.of(plan, space), seed=episode.seed, round=episode.round, at_s=episode.at_s,
             took_s=episode.took_s, follows=episode.follows, outcome=episode.outcome, finding=finding,
+            cells=cells,
         )  # fmt: skip
 
     def episode(self, space: Space) -> Episode:
         """Return the episode for a campaign; raises LookupError if the space lacks one of its faults."""
-        trial = Trial(self.purpose, self.plan.drawn(space), self.kind, self.without, self.finding)
+        trial = Trial(self.purpose, self.plan.drawn(space), self.kind, self.without, self.finding, self.cells)
         return Episode(
             number=self.number, trial=trial, seed=self.seed, round=self.round, at_s=self.at_s,
             took_s=self.took_s, follows=self.follows, outcome=self.outcome,

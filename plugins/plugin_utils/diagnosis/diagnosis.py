@@ -140,6 +140,11 @@ class Diagnosis(BaseModel):
     unrestarted: Unrestarted | None = None
 
     @property
+    def is_recorded_setting(self) -> bool:
+        """Whether the cause is a setting that a host has shown, so that no repeat could end otherwise."""
+        return bool(self.cause) and self.topic in (Topic.NOT_RESTARTED, Topic.NOT_ENABLED, Topic.DEPENDENT)
+
+    @property
     def finding_cause(self) -> str:
         """The cause, without the unit's name if that is a missing restart policy, which many units share."""
         if self.unrestarted is None:

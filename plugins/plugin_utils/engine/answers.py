@@ -25,6 +25,7 @@ RETURNED = {
         "units", "real_names", "disabled_names", "rootless_users", "ports", "addresses", "run_folders",
     ),
     "wake_units": (),
+    "unit_needs": ("needs",),
     "describe": ("units", "run_folders", "mentions", "hooks", "start_lines"),
     "after_boot": ("journals", "names"),
     "restore_folders": ("created",),

@@ -8,11 +8,11 @@ from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 
-from pydantic import ValidationError
+from pydantic import TypeAdapter, ValidationError
 
 from ...module_utils.cluster_view import ClusterView
 from ..records.plan import Plan
-from ..records.site_map import SiteMap
+from ..records.site_map import Needs, SiteMap
 from ..site_map.building import Addresses, join_looks, under_load
 from ..site_map.looks import Look
 from .answers import problem_of
@@ -68,6 +68,23 @@ class Cartographer:
         answers = self._ask_all([*self.nodes, load.host], WINDOW_S, counts=True, load=load)
         own = answers[load.host]
         return under_load(idle, self._join(answers), own.requests if isinstance(own, Look) else 0, WINDOW_S)
+
+    def needs(self) -> dict[str, Needs]:
+        """Return the dependencies between the units of each host that has several, and tells them."""
+
+        def ask(name: str) -> Needs:
+            host = self.hosts.by_name[name]
+            if len(host.settings.units) < 2:
+                return {}
+            answer = host.ask_in_turn("unit_needs", {"units": list(host.settings.units)}, ANSWER_S)
+            try:
+                return TypeAdapter(Needs).validate_python(answer.get("needs"))
+            except ValidationError:
+                return {}
+
+        with ThreadPoolExecutor(len(self.nodes) or 1) as pool:
+            answers = zip(self.nodes, pool.map(ask, self.nodes), strict=True)
+            return {name: needs for name, needs in answers if needs}
 
     def _join(self, answers: Mapping[str, Look | str]) -> SiteMap:
         of_nodes = {name: answers[name] for name in self.nodes}

@@ -14,7 +14,7 @@ from ...module_utils.load.early_end import NOTICE_S
 from ...module_utils.services import PeerGroup, short_name
 from ..judge.abort import Sample
 from ..records.early_ends import EarlyEnds
-from ..records.plan_site import CALM_S, PlannedServingAgain
+from ..records.plan_site import CALM_S, LEAST_TAIL_S, PlannedServingAgain
 from ..records.site_map import Return, RunMaps, SiteMap
 from ..site_map.wholeness import differences, stopped_units
 from .beside import beside
@@ -50,6 +50,13 @@ def lacks_only(now: SiteMap, groups: Sequence[PeerGroup], names: Collection[str]
     named = stopped_units(now, [group for group in groups if group.name in names])
     are_abandoned = all(unit in now.abandoned.get(node, ()) for node, unit in stopped)
     return bool(stopped) and stopped == named and are_abandoned and not now.problems
+
+
+def after_look(earlier: Return, missing: Return | None, began_s: float, ended_s: float) -> Return:
+    """Return what is known of a return after a further look, which has found one part `missing`. Pure."""
+    if missing:
+        return missing.model_copy(update={"missing_s": round(began_s, 3)})
+    return earlier.model_copy(update={"whole_s": round(ended_s, 3)}) if earlier.whole_s is None else earlier
 
 
 def watching_return(run: Run, hosts: Hosts, user: User, maps: RunMaps | None) -> AbstractContextManager[None]:
@@ -106,6 +113,7 @@ class _Watcher:
             if node in group.nodes and not group.is_managed
         ]
         self._returned = Return()
+        self._returned_units = dict.fromkeys(self._fault.several_units, Return())
         self._serving = Serving(run)
         self._failed_s = math.inf
         """Since when only units are down that a boot is known to stop. The judge's wait still follows."""
@@ -113,13 +121,17 @@ class _Watcher:
     def watch(self, maps: RunMaps) -> None:
         """Return at the end of the load, or when the episode has got an earlier one."""
         fault = self._fault
-        look_s = FIRST_LOOK_S + (fault.end_s if fault.kind.acts_throughout(fault.params) else fault.start_s)
+        left_alone_s = fault.end_s if fault.kind.acts_throughout(fault.params) else fault.start_s
+        look_s = left_alone_s + FIRST_LOOK_S
         while look_s < self._plan.duration_s and not self._is_over.wait(max(look_s - self._run.now_s(), 0)):
             self._look(maps.before)
             if maps.returned != self._returned:
                 maps.returned = self._returned
+                maps.returned_units = dict(self._returned_units)
                 maps.write(self._run.folder)
-            if self._run.state.episode and self._has_served() and self._end():
+            has_served = self._run.state.episode and self._has_served()
+            # The hosts need some notice of the end, and the load goes on meanwhile.
+            if has_served and self._run.now_s() + NOTICE_S >= left_alone_s + LEAST_TAIL_S and self._end():
                 return
             if self._run.now_s() >= self._failed_s + CALM_S and self._end():
                 return
@@ -128,16 +140,19 @@ class _Watcher:
     def _look(self, before: SiteMap) -> None:
         began_s = self._run.now_s()
         now = self._cartographer.sockets()
+        ended_s = self._run.now_s()
         known = self._run.state.fail_at_boot if self._fault.kind.boots(self._fault.params) else ()
         self._failed_s = min(self._failed_s, began_s) if lacks_only(now, self._groups, known) else math.inf
-        earlier = self._returned
         if now.problems:
-            self._returned = earlier.model_copy(update={"whole_s": None})
-        elif missing := next(missing_parts(before, now, self._groups, self._plan.site.accepted), None):
-            self._returned = missing.model_copy(update={"missing_s": round(began_s, 3)})
+            self._returned = self._returned.model_copy(update={"whole_s": None})
+            return
+        missing = list(missing_parts(before, now, self._groups, self._plan.site.accepted))
+        self._returned = after_look(self._returned, next(iter(missing), None), began_s, ended_s)
+        for unit, earlier in self._returned_units.items():
+            own = next((part for part in missing if part.unit == unit), None)
+            self._returned_units[unit] = after_look(earlier, own, began_s, ended_s)
+        if missing:
             self._wake(now)
-        elif earlier.whole_s is None:
-            self._returned = earlier.model_copy(update={"whole_s": round(self._run.now_s(), 3)})
 
     def _wake(self, now: SiteMap) -> None:
         """Start the units that only wait for a request on their sockets, as such a request would."""

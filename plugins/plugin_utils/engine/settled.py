@@ -15,6 +15,7 @@ from contextlib import AbstractContextManager
 from ...module_utils.load.early_end import NOTICE_S
 from ..records.early_ends import EarlyEnds
 from ..records.plan import Plan
+from ..records.plan_site import LEAST_TAIL_S
 from ..records.site_map import RunMaps, SiteMap
 from ..site_map.roles import Kind, roles_of
 from ..site_map.wholeness import differences, stopped_units
@@ -26,8 +27,6 @@ from .run import Run
 from .shortening import end_load
 from .user import User
 
-LEAST_TAIL_S = 15.0
-"""The load goes on for so long after a heal or a repair, in which health checks give a unit its work back."""
 WORTH_ENDING_S = 8.0
 AFTER_CRASH_S = 3.0
 """The load after the early end of a crash, in which the hosts check their units."""

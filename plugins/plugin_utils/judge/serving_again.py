@@ -8,7 +8,7 @@ from collections.abc import Sequence
 
 from ..records.outage import Outage, ServingAgain
 from ..records.plan import Plan
-from ..records.plan_site import CALM_S
+from ..records.plan_site import CALM_S, LEAST_TAIL_S
 from ..records.results import JudgedFault
 from ..records.site_map import Return
 
@@ -27,7 +27,8 @@ def time_to_serve(from_s: float, returned: Return, outages: Sequence[Outage]) ->
     serves_s = from_s
     is_back = returned.whole_s is not None
     for outage in outages:
-        follows_closely = outage.from_s <= max(serves_s, returned.whole_s or 0.0) + CALM_S
+        calm_from_s = max(serves_s, returned.whole_s or 0.0)
+        follows_closely = outage.from_s <= max(calm_from_s + CALM_S, from_s + LEAST_TAIL_S)
         if follows_closely and outage.to_s > serves_s:
             serves_s = outage.to_s
             is_back = is_back and not outage.until_end

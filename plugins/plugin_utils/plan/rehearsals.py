@@ -37,7 +37,7 @@ def rehearsal_fault(
         raise Mistake("name", given="a second rehearsal", allowed="one in a scenario")
     targets = cluster.members(system)
     if kind == REPLACEMENT:
-        targets = [_replaced_host(condition, targets)]
+        targets = _replaced_hosts(condition, system, cluster)
     elif condition.nodes is not None:
         raise Mistake(
             "nodes", given=f"for {condition.params['name']}", allowed="none, as all hosts take part"
@@ -46,12 +46,24 @@ def rehearsal_fault(
     return fault | {"targets": targets, "rehearsal": declared_rehearsal(kind, system, targets[0], cluster)}
 
 
-def _replaced_host(condition: Condition, members: Sequence[str]) -> str:
-    if not (isinstance(condition.nodes, list) and len(condition.nodes) == 1):
-        raise Mistake("nodes", given="no single name", allowed="one host, such as [db1]")
-    if condition.nodes[0] not in members:
-        raise not_among("nodes", condition.nodes[0], members)
-    return str(condition.nodes[0])
+def _replaced_hosts(condition: Condition, system: str, cluster: ClusterView) -> list[str]:
+    if not isinstance(condition.nodes, list):
+        raise Mistake("nodes", given="no name", allowed="a host, such as [db1]")
+    hosts = [str(node) for node in condition.nodes]
+    for host in hosts:
+        if host not in cluster.members(system):
+            raise not_among("nodes", host, cluster.members(system))
+    are_of_one_tier = any(len(set(hosts) & set(tier.nodes)) > 1 for tier in cluster.layout(system).services)
+    may_go_together = all(needs_only_playbooks(host, system, cluster) for host in hosts)
+    if len(hosts) > 1 and (are_of_one_tier or not may_go_together):
+        allowed = "one host, or one in each of several tiers if they have peers and no entry in `rehearse`"
+        raise Mistake("nodes", given=", ".join(hosts), allowed=allowed)
+    return hosts
+
+
+def needs_only_playbooks(host: str, system: str, cluster: ClusterView) -> bool:
+    """Return whether a host's data is with its peers, and `system.yml` says nothing on its replacement."""
+    return has_peers(host, system, cluster) and host not in replacements(system, cluster)
 
 
 def has_peers(host: str, system: str, cluster: ClusterView) -> bool:

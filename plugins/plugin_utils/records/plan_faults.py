@@ -57,7 +57,7 @@ class PlannedStep(Strict):
 
 
 class PlannedRehearsal(Strict):
-    """What the controller rehearses, with the user's own steps. A replacement hits the fault's one target."""
+    """What the controller rehearses, with the user's own steps. A replacement hits the fault's targets."""
 
     kind: Annotated[str, among(rehearsals)]
     renew: PlannedStep | None = None
@@ -92,6 +92,12 @@ class PlannedFault(Strict):
     def is_of_controller(self) -> bool:
         """Whether no host has a part in it, and `for_s` is only a limit."""
         return bool(self.playbook or self.rehearsal)
+
+    @property
+    def several_units(self) -> list[str]:
+        """The units that it names, if it names more than one."""
+        named = self.params.get("unit")
+        return named if isinstance(named, list) and len(named) > 1 else []
 
     @property
     def kind(self) -> FaultClass:

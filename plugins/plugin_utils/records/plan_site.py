@@ -12,6 +12,8 @@ from .plan_values import Name, Seconds
 
 CALM_S = 5.0
 """A site serves again once it has had no outage for this long."""
+LEAST_TAIL_S = 15.0
+"""A cell's load goes on for so long after a heal or a repair, in which the site's health checks act."""
 
 
 class PlannedGroup(Strict):

@@ -22,6 +22,8 @@ Text = Annotated[str, AfterValidator(lambda text: printable(text, 300))]
 Figure = Annotated[float, Field(ge=0, le=1e12, allow_inf_nan=False)]
 PortRange = tuple[int, int]
 """The first and the last port that a kernel draws from."""
+Needs = Annotated[dict[Text, list[Text]], Field(max_length=MAX_ENTRIES)]
+"""For each listed unit of a host, the listed units that it depends on."""
 Watch = Literal["", "map", "takeover"]
 """What the controller watches during an episode: the flows under its load, or who takes over in its fault."""
 
@@ -98,6 +100,8 @@ class SiteMap(BaseModel):
     """By floating address, the hosts that have it."""
     port_ranges: dict[Text, PortRange] = {}
     """By host, its range of random ports, if that begins lower than by default."""
+    needs: dict[Text, Needs] = {}
+    """Those of each host that has told them. Only a map under load has any."""
     has_load: bool = False
     """Whether enough requests have succeeded to show their way."""
     problems: dict[Text, Text] = {}
@@ -134,6 +138,8 @@ class RunMaps(BaseModel):
     """Just before the first fault, if the plan aims at a role."""
     takeover: Takeover | None = None
     returned: Return | None = None
+    returned_units: dict[Text, Return] = {}
+    """The same for each unit by itself, if the fault has hit several."""
     after: SiteMap | None = None
     waited_s: Figure = 0.0
     """The time from the end of the load to `after`."""

@@ -16,6 +16,7 @@ from ..plan.site import peer_groups
 from ..records.site_map import SiteMap
 from ..site_map.reach import unreached
 from ..site_map.roles import Kind, Roles, roles_of
+from ..site_map.ties import tied_units
 from .profile import Profile
 from .subject import Subject
 
@@ -91,6 +92,12 @@ class Services:
     def unreached(self) -> list[PeerGroup]:
         """The units that no request reaches; none if the map cannot tell."""
         return unreached(self.site_map, self.groups) if self.site_map else []
+
+    @cached_property
+    def ties(self) -> dict[str, dict[str, set[str]]]:
+        """By host and unit, the units that it can affect there. What the map cannot tell is left out."""
+        site_map = self.site_map
+        return {host: tied_units(site_map, host) for host in site_map.needs} if site_map else {}
 
     def having_seen(self, connections: Iterable[Pair]) -> Services:
         """Return the services with further connections, except for those between spared nodes."""

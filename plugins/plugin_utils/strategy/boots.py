@@ -136,6 +136,11 @@ class Boots:
         return self.can_be_watched and not self.watched
 
     @property
+    def not_restarted(self) -> set[str]:
+        """The groups that a watched boot has found without a restart policy."""
+        return {name for boot, _at_s in self.watched for name in boot.not_restarted}
+
+    @property
     def resets_fail(self) -> bool:
         """Whether the resets have failed too often for an accident."""
         return self.failed_resets >= CONFIRMING_FAILURES and self.resets_need_playbooks
@@ -164,8 +169,10 @@ class Boots:
         return [lack.missing for lack in self.lacks if lack.missing.refused_host]
 
     def is_confirmed(self, lack: Lack) -> bool:
-        """Return whether a part was missing too often for an accident."""
-        return lack.seen >= CONFIRMING_FAILURES or self.shows_in_resets(lack)
+        """Return whether a recorded setting explains a part, or it was missing too often for an accident."""
+        diagnosis = lack.missing.diagnosis
+        is_due_to_setting = diagnosis is not None and diagnosis.is_recorded_setting
+        return is_due_to_setting or lack.seen >= CONFIRMING_FAILURES or self.shows_in_resets(lack)
 
     def shows_in_resets(self, lack: Lack) -> bool:
         """Return whether a missing part explains the failed resets, as a mere start would not help it."""

@@ -52,6 +52,18 @@ class DrawnFault(NamedTuple):
         return self._replace(at_ms=self.at_ms + by_ms)
 
 
+def units_of(fault: CellFault | DrawnFault) -> tuple[str, ...]:
+    """Return the units at which a fault is aimed; none if it hits whole hosts."""
+    named = dict(fault.extra_parameters).get("unit", ())
+    return (named,) if isinstance(named, str) else tuple(named)
+
+
+def may_hit(fault: CellFault | DrawnFault, unit: str) -> bool:
+    """Return whether a fault hits a unit on those of its hosts that have it."""
+    units = units_of(fault)
+    return not units or unit in units
+
+
 class Load(NamedTuple):
     """The keys of the scenario's workload that an episode replaces; an empty one replaces nothing."""
 

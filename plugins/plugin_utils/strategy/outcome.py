@@ -86,6 +86,13 @@ class Rehearsed(_Record):
     """Whether it has restored a backup, so that its words already have the outage."""
 
 
+class UnitReturn(_Record):
+    """How one of several units came back from their common fault. The fields are those of `SiteFacts`."""
+
+    back_s: float | None = None
+    serving_again: ServingAgain | None = None
+
+
 class SiteFacts(_Record):
     """What an episode showed about the site, and what its faults cost. The grid is made of these."""
 
@@ -107,6 +114,10 @@ class SiteFacts(_Record):
     """The number of all lost writes."""
     back_s: float | None = None
     """How long its units took to run again after a crash or a restart."""
+    units: dict[str, UnitReturn] = {}
+    """If one fault was aimed at several units, those that it has hit."""
+    troubled_units: list[str] = []
+    """The units that such a run has seen to be down or slow, to exit, or to lack a part."""
     stayed_down: bool = False
     """Whether a unit had not come back by itself before a heal."""
     two_holders_s: float = 0.0
@@ -222,6 +233,11 @@ class Outcome(_Record):
             found=self.explanations.found.get(kind, ""),
             diagnosis=self.explanations.diagnoses.get(kind),
         )
+
+    def is_due_to_setting(self, kind: str) -> bool:
+        """Return whether a recorded setting explains one of its failures, whatever has come before it."""
+        diagnosis = self.explanations.diagnoses.get(kind)
+        return diagnosis is not None and diagnosis.is_recorded_setting
 
     def shows(self, kind: str) -> bool | None:
         """Return whether it failed in this way; None if it did not, but was inconclusive."""

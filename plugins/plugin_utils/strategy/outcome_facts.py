@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-from pydantic import BaseModel, ValidationError
-
 from ..inputs.printable import printable
 from ..judge.holdings import overlaps, unexplained
 from ..judge.machine import cannot_carry, starvation_words
@@ -18,12 +16,12 @@ from ..records.rehearsal import Status
 from ..records.results import Results
 from ..records.run_records import RunRecords
 from .calls import calls_in
-from .limits import Amount
 from .outcome import LONGEST_SENTENCE, MachineFacts, Rehearsed, SearchFacts, SeenCheck, SiteFacts
 from .real_times import real_times
 from .redeploying import Redeployed
 from .timing import observe
 from .traced import traced_in
+from .unit_returns import slowest_back_s, troubled_units, unit_returns
 
 MAX_HOLDINGS = 50
 MAX_LOSSES = 3
@@ -35,14 +33,6 @@ def shown_losses(losses: list[Loss]) -> list[Loss]:
     return [loss for loss in losses if not loss.is_allowed] or losses
 
 
-class _HitUnit(BaseModel):
-    back_s: Amount | None = None
-
-
-class _HitUnits(BaseModel):
-    units: dict[str, _HitUnit] = {}
-
-
 def site_facts(results: Results, records: RunRecords) -> SiteFacts:
     """Return what an episode showed about the site."""
     facts = SiteFacts(
@@ -51,7 +41,9 @@ def site_facts(results: Results, records: RunRecords) -> SiteFacts:
         serving_again=results.serving_again,
         losses=sorted(shown_losses(results.losses), key=lambda loss: -loss.count)[:MAX_LOSSES],
         lost=sum(loss.count for loss in shown_losses(results.losses)),
-        back_s=_back_s(results, records),
+        back_s=slowest_back_s(results, records),
+        units=unit_returns(results, records),
+        troubled_units=troubled_units(results, records),
         stayed_down=any(fault.stayed_down for fault in results.faults),
         two_holders_s=_two_holders_s(results, records),
         slow_stop_s=_slow_stop_s(results, records),
@@ -113,21 +105,6 @@ def _rehearsed(results: Results) -> Rehearsed | None:
         has_restored=has_restored,
         has_passed_parts=bool(rehearsal.having(Status.PASSED)),
     )
-
-
-def _back_s(results: Results, records: RunRecords) -> float | None:
-    """Return the time of the slowest unit, if the only fault has left it to come back by itself."""
-    if not records.plan or len(results.faults) != 1:
-        return None
-    (planned,) = records.plan.faults
-    (fault,) = results.faults
-    if planned.kind.acts_throughout(planned.params) or fault.stayed_down:
-        return None
-    try:
-        hits = [_HitUnits.model_validate(node.figures) for node in fault.evidence.nodes.values()]
-    except ValidationError:  # a node may report anything
-        return None
-    return max((unit.back_s for hit in hits for unit in hit.units.values() if unit.back_s), default=None)
 
 
 def _changed_answers(results: Results) -> str:

@@ -6,12 +6,14 @@ from __future__ import annotations
 
 from ...module_utils.fault_variant import Cell
 from ...module_utils.services import ACTIVE, STANDBY, short_name
-from ...module_utils.words import listed
+from ...module_utils.words import counted, listed
 from .choices import is_of_calls
-from .fault_plan import LEADER, DrawnFault, FaultPlan
+from .fault_plan import LEADER, DrawnFault, FaultPlan, units_of
 from .redeploying import redeploys, rehearses
 from .series import points_words
 from .space import Space
+
+NAMED_UNITS = 3
 
 
 def fault_words(fault: DrawnFault, space: Space) -> str:
@@ -26,8 +28,8 @@ def fault_words(fault: DrawnFault, space: Space) -> str:
     }
     names = [holders.get(node) or roles.get(node, node) for node in fault.nodes]
     nodes = "the leader" if fault.nodes == LEADER else listed(names)
-    if isinstance(variant, Cell) and "unit" in parameters:
-        nodes = f"{short_name(parameters['unit'])} on {nodes}"
+    if isinstance(variant, Cell) and (units := [short_name(unit) for unit in units_of(fault)]):
+        nodes = f"{listed(units) if len(units) <= NAMED_UNITS else counted(len(units), 'unit')} on {nodes}"
         if "program" in parameters:
             nodes = f"only {parameters['program']} of {nodes}"
     if "call" in dict(fault.extra_parameters):  # any replica makes the same calls

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from ...module_utils.fault_variant import REPLACEMENT
-from .fault_plan import LEADER, DrawnFault, FaultPlan
+from .fault_plan import LEADER, DrawnFault, FaultPlan, units_of
 from .redeploying import redeploys, rehearses
 from .single_points import time_to_serve_ms
 from .space import Space
@@ -40,9 +40,9 @@ def has_accepted_outage(fault: DrawnFault, space: Space) -> bool:
     if _should_harm_nothing(fault, space):
         return False
     nodes = list(space.cluster.endpoints(space.system)) if fault.nodes == LEADER else fault.nodes
-    unit = dict(fault.extra_parameters).get("unit")
+    hit = set(units_of(fault))
     exempt = (space.exempt[node] for node in space.services.nodes_of(nodes) if node in space.exempt)
-    return any(unit in (None, *units) for units in exempt)
+    return any(not hit or hit.intersection(units) for units in exempt)
 
 
 def _should_harm_nothing(fault: DrawnFault, space: Space) -> bool:

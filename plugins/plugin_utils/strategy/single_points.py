@@ -11,17 +11,16 @@ from ..records.plan_criteria import UNSTATED_LIMIT_S
 from ..site_map.reach import busy_ends
 from ..site_map.roles import is_in
 from .application import Services
-from .fault_plan import LEADER, CellFault, DrawnFault, FaultPlan
+from .fault_plan import LEADER, CellFault, DrawnFault, FaultPlan, may_hit
 from .space import Space
 
 
 def time_to_serve_ms(fault: DrawnFault | CellFault, space: Space) -> int:
     """Return within what time a fault's hosts must serve again; 0 if other hosts can take over."""
-    unit = dict(fault.extra_parameters).get("unit")
     services = space.services
     hosts = services.nodes_of(fault.nodes) if fault.nodes != LEADER else []
     hit = [
-        host for host in hosts if host in space.single_points and not _is_replaceable(host, unit, services)
+        host for host in hosts if host in space.single_points and not _is_replaceable(host, fault, services)
     ]
     unstated_s = UNSTATED_LIMIT_S if _leaves_no_host(fault.variant, space) else 0
     return round(1000 * max((space.single_points[host] for host in hit), default=unstated_s))
@@ -41,14 +40,14 @@ def _leaves_no_host(name: str, space: Space) -> bool:
     return is_cold_start and not is_limited and promises_of(space.system, space.cluster).shows_outages
 
 
-def _is_replaceable(host: str, unit: str | None, services: Services) -> bool:
-    """Return whether other hosts can do all that the load needs of a host, or of one of its units.
+def _is_replaceable(host: str, fault: DrawnFault | CellFault, services: Services) -> bool:
+    """Return whether other hosts can do all that the load needs of what a fault hits on a host.
 
     A host may have both a service of its own and a replica of another, which must still fail over.
     """
     if services.site_map is None or not services.site_map.has_load:
         return False
-    own = [group for group in services.groups if host in group.nodes and unit in (None, group.unit)]
+    own = [group for group in services.groups if host in group.nodes and may_hit(fault, group.unit)]
     needed = [group for group in own if group not in services.unreached]
     return bool(needed) and all(_has_stand_in(group, host, services) for group in needed)
 

@@ -80,7 +80,9 @@ class Totals(BaseModel):
         if REDEPLOYED in outcome.remarks:  # it costs time in any episode
             self.remarks[REDEPLOYED] += 1
             self.remark_examples.setdefault(REDEPLOYED, outcome.remarks[REDEPLOYED])
-        if not episode.trial.searches:
+        # The cells of a shared run that has not passed run again, and count then.
+        is_set_aside = episode.trial.purpose == "shared" and bool(outcome.failures or outcome.inconclusive)
+        if is_set_aside or not episode.trial.searches:
             return
         if outcome.inconclusive == Doubt.UNREACHED and episode.trial.purpose in ("sweep", "call"):
             self.unreached += 1

@@ -10,15 +10,16 @@ from pydantic import BaseModel
 
 from ..inputs.seeds import sub_seed
 from ..records.run_options import RunOptions
+from .cell_id import CellId
 from .fault_plan import FaultPlan
 from .outcome import Outcome
 from .series import as_it_hit
 
 Purpose = Literal[
     "measure", "cell", "recheck", "single", "sweep", "search", "retry", "repeat", "confirm", "shrink",
-    "certify", "timers", "control", "call", "boot",
+    "certify", "timers", "control", "call", "boot", "shared",
 ]  # fmt: skip
-"""`recheck` runs a `cell` or `call` of the grid again, after a reset.
+"""`recheck` runs a `cell` or `call` of the grid again, after a reset. A `shared` run is for several cells.
 
 `single` tries one common fault alone. `retry` is for another release's finding.
 
@@ -42,11 +43,13 @@ class Trial(NamedTuple):
     kind: str = ""
     without: int = WHOLE_PLAN
     finding: int = 0
+    cells: tuple[CellId, ...] = ()
+    """Those of a shared run."""
 
     @property
     def searches(self) -> bool:
         """Whether it looks for new failures, and so counts towards a pass."""
-        return self.purpose in ("measure", "cell", "call", "single", "sweep", "search")
+        return self.purpose in ("measure", "cell", "shared", "call", "single", "sweep", "search")
 
 
 class Episode(BaseModel):

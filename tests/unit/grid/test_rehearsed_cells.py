@@ -69,9 +69,11 @@ def test_a_search_rehearses_nothing():
 
 
 @pytest.mark.slow
-def test_hosts_are_replaced_last():
-    grid = Simulation(space_of(), labs=1)
-    assert grid.jobs[-2:] == grid.runs("replaced")
+def test_a_single_lab_replaces_hosts_last_and_several_do_so_before_the_short_cells():
+    alone = Simulation(space_of(only=["replaced", "stopped"]), labs=1)
+    assert alone.jobs[-3:] == alone.runs("replaced")
+    together = Simulation(space_of(only=["replaced", "stopped"]), ends_next=lambda jobs: jobs[0], number=2)
+    assert together.jobs.index(together.runs("replaced")[0]) <= 3
 
 
 @pytest.mark.parametrize(("keys", "state"), [({}, "not checked"), ({"rehearse": RESTORING}, "held")])

@@ -72,13 +72,14 @@ def test_all_units_are_one_finding_whose_one_file_is_tried_whole():
     (finding,) = grid.summary.findings
     assert (len(finding.cells), fixed_units(grid)) == (len(UNITS), UNITS)
     trials = [job for job in grid.jobs if job.remedies]
-    assert ({len(job.remedies) for job in trials}, len(trials), len(set(map(plan_of, trials)))) == ({7}, 6, 3)
+    whole = [job for job in trials if len(job.remedies) == len(UNITS)]
+    assert (len(whole), len(set(map(plan_of, whole)))) == (3, 3)
     assert read_summary(grid.folder).findings[0].units == finding.units
 
 
 def test_the_cells_of_further_units_are_not_repeated():
     repeats = [job for job in grid_with().jobs if not job.remedies and job.about.trial.purpose == "recheck"]
-    assert len(set(map(plan_of, repeats))) <= 2  # one in each lab
+    assert repeats == []
 
 
 def test_a_unit_that_its_fix_does_not_help_is_left_out_of_the_file():
@@ -131,7 +132,7 @@ def test_two_findings_of_a_grid_never_have_one_title():
     assert problem_title(simplest_of_each_cause(findings[:1])[0]) == "Acknowledged writes are lost"
 
 
-@pytest.mark.parametrize(("was_late", "trial_runs"), [(True, 2), (False, 4)])
+@pytest.mark.parametrize(("was_late", "trial_runs"), [(True, 1), (False, 2)])
 def test_a_fix_is_tried_with_a_reboot_that_outlasts_a_slow_shutdown(was_late, trial_runs):
     """A unit that stays down fails its cell even if the reboot was not proved. A pass needs that proof."""
     stays_down = {"failures": {"server down": "Down."}}

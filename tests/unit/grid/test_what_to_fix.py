@@ -45,7 +45,7 @@ NO_RESTART = Diagnosis(
     why=[HOSTILE],
     log=HOSTILE,
     where=[HOSTILE],
-    topic=Topic.NOT_RESTARTED,
+    topic=Topic.START_LIMIT,  # this may be an accident, unlike a recorded setting
     remedy=REMEDY,
 )
 STAYS_DOWN = {"failures": {"not restarted": "Down."}, "diagnoses": {"not restarted": NO_RESTART}}
@@ -115,6 +115,36 @@ def test_only_the_first_cell_of_a_named_cause_is_repeated_unless_its_repeat_pass
     assert any(finding.rate.failed == 2 for finding in grid.summary.findings)
 
 
+@pytest.mark.parametrize("topic", [Topic.NOT_RESTARTED, Topic.NOT_ENABLED, Topic.DEPENDENT])
+def test_a_recorded_setting_needs_no_repeat_and_one_trial_of_its_fix(topic, monkeypatch):
+    monkeypatch.setattr(NO_RESTART, "topic", topic)
+    grid = grid_with()
+    (finding,) = grid.summary.findings
+    purposes = {job.about.trial.purpose for job in grid.jobs if not job.remedies}
+    assert ("recheck" in purposes, len(grid.remedied_runs), finding.fix.has_passed) == (False, 1, True)
+    assert {grid.cell("web/nginx", column).state for column in ("crashed", "OOM kill")} == {CellState.FAILED}
+
+
+def test_a_recorded_setting_does_not_confirm_another_failure_of_the_same_run(monkeypatch):
+    monkeypatch.setattr(NO_RESTART, "topic", Topic.NOT_RESTARTED)
+
+    def changed(said, job):
+        is_hit = not job.remedies and job.about.trial.purpose != "measure" and "nginx" in said
+        return STAYS_DOWN | {"failures": {"not restarted": "Down.", "lost writes": "Lost."}} if is_hit else {}
+
+    grid = Simulation(space_of(only=["nginx", "crashed"]), changed=changed, labs=1)
+    assert [job.about.trial.purpose for job in grid.runs("crashed")] == ["cell", "recheck", "recheck"]
+
+
+def test_a_fix_is_tried_while_a_long_cell_still_runs():
+    def long_cell_last(running):
+        return min(running, key=lambda job: "paused" in job.scenario["conditions"][0]["id"])
+
+    grid = grid_with(ends_next=lambda running: long_cell_last(running) if running[1:] else running[0], labs=6)
+    assert not grid.jobs[-1].remedies
+    assert (len(grid.remedied_runs), grid.summary.findings[0].fix.has_passed) == (2, True)
+
+
 def test_a_measurement_explains_no_cell_however_often_it_fails():
     def changed(_said, job):
         is_broken = plan_of(job).faults and not job.remedies
@@ -157,7 +187,7 @@ def test_an_unsafe_remedy_that_an_earlier_release_has_stored_is_neither_offered_
     passed = grid_with()
     monkeypatch.setattr(REMEDY, "unit", "corosync.service")
     text = words.terminal_text(passed.summary, "runs/a")
-    assert (offered_files(passed), "on purpose" in text, "passed twice" in text) == ([], True, False)
+    assert (offered_files(passed), "on purpose" in text, "passed in a copy" in text) == ([], True, False)
     assert grid_with(number=2).remedied_runs == []
 
 
@@ -177,7 +207,7 @@ def test_the_runs_with_a_remedy_never_count_for_the_grid():
 def test_a_remedy_that_fails_once_or_cannot_be_judged_is_not_offered(remedied):
     grid = grid_with(remedied)
     assert (grid.summary.findings[0].fix.has_passed, offered_files(grid)) == (False, [])
-    assert "passed twice" not in grid.text
+    assert "passed in a copy" not in grid.text
 
 
 def test_a_crash_that_was_too_short_for_a_remedy_is_made_longer():

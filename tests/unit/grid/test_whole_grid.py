@@ -49,7 +49,8 @@ def test_a_correct_site_gets_each_cell_once_and_passes():
     assert {cell.text for cell in cells} == {"0 s"}
     assert {"power cut", "replaced"} <= {cell.column for cell in cells}
     assert {"cold start", "disk full", "cut", "after a reboot"} <= {cell.column for cell in cells}
-    assert [job.about.trial.purpose for job in grid.jobs] == ["cell", "measure"] + ["cell"] * (len(cells) - 1)
+    purposes = [job.about.trial.purpose for job in grid.jobs if not job.about.trial.cells]
+    assert purposes == ["cell", "measure"] + ["cell"] * (len(cells) - 1)
     assert grid.summary.verdict == "pass"
     assert words.sentence(grid.summary).endswith(f" {len(cells)} passed, 0 failed, 0 not checked.")
     assert "That should take about" in grid.live.say.call_args_list[0].args[0]

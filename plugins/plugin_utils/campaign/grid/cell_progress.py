@@ -31,7 +31,7 @@ class CellProgress:
     """The episodes of one cell: those that were `judged`, and those that were `inconclusive`.
 
     Cells follow each other without a reset, so a first failure may be due to an earlier cell. It is repeated
-    from a reset until it has failed twice, or has passed.
+    from a reset until it has failed twice, or has passed. That is not needed if recorded settings explain it.
     """
 
     space: Space
@@ -91,7 +91,7 @@ class CellProgress:
 
     def counts(self, episode: Episode) -> bool:
         """Return whether no earlier cell is suspected of an episode's result."""
-        return not (self.counts_only_fresh_runs and episode.follows)
+        return not (self.counts_only_fresh_runs and episode.follows) or _is_due_to_settings(episode)
 
     @property
     def state(self) -> CellState:
@@ -101,7 +101,8 @@ class CellProgress:
         if not self.failed:
             is_in_doubt = self.suspect or self._unclear
             return CellState.PASSED if self.judged and not is_in_doubt else CellState.INCONCLUSIVE
-        return CellState.FAILED if self.fresh_failures >= CONFIRMING_FAILURES else CellState.FAILED_ONCE
+        is_certain = self.fresh_failures >= CONFIRMING_FAILURES or any(map(_is_due_to_settings, self.failed))
+        return CellState.FAILED if is_certain else CellState.FAILED_ONCE
 
     @property
     def fresh_failures(self) -> int:
@@ -137,6 +138,11 @@ class CellProgress:
         if not self.failed and (self.suspect or self._unclear or not self.judged):
             return self.suspect or self._unclear or next(iter(self.inconclusive), None)
         return max(reversed(self.failed or self.judged), key=severity)
+
+
+def _is_due_to_settings(episode: Episode) -> bool:
+    outcome = episode.outcome
+    return bool(outcome.failures) and all(map(outcome.is_due_to_setting, outcome.failures))
 
 
 def was_too_long(episode: Episode, space: Space) -> bool:

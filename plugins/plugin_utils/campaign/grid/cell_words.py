@@ -162,6 +162,8 @@ def cell_detail(episode: Episode, runs: CellProgress) -> str:
     sentences = [f"{plan}."]
     if unnamed := [host for host in hit_hosts(episode, space) if host not in plan]:
         sentences.append(f"That hit {listed(unnamed)}.")
+    if company := episode.trial.cells:
+        sentences.append(f"{len(company)} cells have shared this run.")
     if outcome.site.cost:
         sentences.append(f"Longest outage: {outcome.site.cost.words}.")
     if outcome.site.serving_again and LATE_RETURN not in outcome.failures:

@@ -5,13 +5,14 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Sequence
 from enum import IntEnum, auto
 from typing import NamedTuple
 
 from ....module_utils.services import PeerGroup
 from ...strategy.cell_id import NO_FAULT, CellId, Row
 from ...strategy.fault_plan import CellFault, FaultPlan
+from ...strategy.outcome import Outcome
 from ...strategy.space import Space
 from ...strategy.trial import Episode
 from ..summary import Certificate
@@ -26,10 +27,12 @@ class Cost(IntEnum):
     """One fault."""
     LONG = auto()
     """Several faults. It starts early, so that it does not hold up the end."""
+    REHEARSAL = auto()
+    """A reset, and as long as the controller needs for what it does to the site."""
     PLAYBOOKS = auto()
-    """A reset and the whole machine, so only one such cell runs at a time."""
+    """The same, and Ansible takes much of the machine. So only one such cell runs at a time."""
     NEW_HOST = auto()
-    """The same for many minutes, so all other cells go first."""
+    """The same for many minutes."""
 
 
 class Prior(IntEnum):
@@ -84,6 +87,38 @@ class GridCell(NamedTuple):
         )
 
 
+class Sharing(ABC):
+    """Which cells of some columns can have their first run together, and what that run means for each.
+
+    A shared run can only pass cells. The others run again, in less company or alone.
+    """
+
+    @abstractmethod
+    def circle(self, cell: GridCell, space: Space) -> Hashable | None:
+        """Return what a cell must have in common with its company; None if it must run alone."""
+
+    def are_independent(self, cell: GridCell, other: GridCell, space: Space) -> bool:
+        """Return whether neither of two cells of one circle can hide a failure of the other."""
+        return True
+
+    @abstractmethod
+    def plan(self, cells: Sequence[GridCell], space: Space) -> FaultPlan:
+        """Return one plan for several cells."""
+
+    @abstractmethod
+    def own_outcome(
+        self, cell: GridCell, passed: Episode, alone: Sequence[Episode], space: Space
+    ) -> Outcome | None:
+        """Return what a shared run that has passed says about one cell; None if it says too little.
+
+        It is asked again whenever one of the other cells has run `alone`.
+        """
+
+    def is_suspect(self, cell: GridCell, shared: Episode, space: Space) -> bool:
+        """Return whether a cell is a likely reason why a shared run has not answered it."""
+        return False
+
+
 class Column(ABC):
     """A column says which cells it has, how they run, what they cost, and what they mean.
 
@@ -98,10 +133,16 @@ class Column(ABC):
     place: int
     """Its number from the left. Cells that are otherwise alike are tried in this order."""
     cost = Cost.SHORT
+    sharing: Sharing | None = None
+
+    @property
+    def is_of_controller(self) -> bool:
+        """Whether the controller acts on the site. That needs a reset, and its plan has no real length."""
+        return self.cost >= Cost.REHEARSAL
 
     @property
     def runs_playbooks(self) -> bool:
-        """Whether its cells need a reset, and run one at a time."""
+        """Whether its cells run one at a time."""
         return self.cost >= Cost.PLAYBOOKS
 
     @abstractmethod

@@ -53,25 +53,53 @@ class _Trial:
     failed: list[Episode] = field(default_factory=list)
     inconclusive: list[Episode] = field(default_factory=list)
 
+    def tries_same_fix(self, other: _Trial) -> bool:
+        """Return whether two trials apply the same remedies, for the sake of the same one."""
+        return (self.remedies, self.own_remedy) == (other.remedies, other.own_remedy)
+
+    @property
+    def own_remedy(self) -> Remedy | None:
+        """The one of the `remedies` that its cell needs."""
+        return self.owner.diagnosis.remedy if self.owner.diagnosis else None
+
+    @property
+    def has_passed(self) -> bool:
+        """Whether enough runs have passed. One is enough if the remedy corrects a recorded setting."""
+        return not self.failed and len(self.passed) >= self._runs_to_pass
+
+    @property
+    def _runs_to_pass(self) -> int:
+        diagnosis = self.owner.diagnosis
+        return 1 if diagnosis and diagnosis.is_recorded_setting else RUNS_TO_PASS
+
     @property
     def missing_runs(self) -> int:
         """How many more runs it needs, if they pass."""
         is_over = self.failed or len(self.inconclusive) >= MAX_INCONCLUSIVE_RUNS
-        return 0 if is_over else RUNS_TO_PASS - len(self.passed)
+        return 0 if is_over else self._runs_to_pass - len(self.passed)
 
 
 class FixTrials:
-    """The work that follows a grid: one cell of each finding runs with its remedy, each time from a reset.
+    """The work for a grid's idle copies: one cell of each finding runs with its remedy, from a reset.
 
-    Only a finding that has failed twice from a reset gets a trial. A single failure ends that, as a remedy
-    must pass every time.
+    Only a confirmed finding gets a trial. A single failure ends that, as a remedy must pass every time.
     """
 
-    def __init__(self, campaign: GridCampaign, findings: Sequence[Certificate], live: Live):
+    def __init__(self, campaign: GridCampaign, live: Live):
         self._campaign = campaign
         self._live = live
-        self._trials = list(_trials_of(campaign, findings))
+        self._trials: list[_Trial] = []
         self._jobs = 0
+
+    def follow(self, findings: Sequence[Certificate]) -> None:
+        """Take the present findings. A trial keeps its cell and its runs while its remedies stay."""
+        earlier = self._trials
+        self._trials = []
+        for wanted in _trials_of(self._campaign, findings):
+            trial = next((trial for trial in earlier if trial.tries_same_fix(wanted)), wanted)
+            earlier = [other for other in earlier if other is not trial]
+            trial.owner = wanted.owner
+            self._trials.append(trial)
 
     def left_s(self) -> float:
         """Return for how long the missing runs will keep one lab busy."""
@@ -136,7 +164,7 @@ class FixTrials:
             if trial.failed:
                 fix.has_failed = True
                 fix.text = self._text_of(trial, trial.failed)
-            elif len(trial.passed) >= RUNS_TO_PASS:
+            elif trial.has_passed:
                 fix.has_passed = True
                 fix.text = self._text_of(trial, trial.passed)
             elif trial.missing_runs:

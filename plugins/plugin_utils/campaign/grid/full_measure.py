@@ -98,7 +98,7 @@ def _was_brief(episode: Episode) -> bool:
 
 def _may_extend(cell: GridCell, usual: FaultPlan, space: Space) -> bool:
     """Return whether another host could take over from a cell's last fault, and its node can end it early."""
-    if not (space.profile.may_extend_faults and usual.faults) or cell.column.runs_playbooks:
+    if not (space.profile.may_extend_faults and usual.faults) or cell.column.is_of_controller:
         return False
     last = usual.faults[-1]
     choice = space.choices[last.variant]
@@ -124,7 +124,7 @@ def _plan_at_other_moment(
     """Return a cell's `usual` plan with a later start, if the cell has passed only narrowly so far."""
     if not (space.promise and judges_outage(usual, space)):
         return None
-    if len(usual.faults) != 1 or cell.column.runs_playbooks:
+    if len(usual.faults) != 1 or cell.column.is_of_controller:
         return None  # several faults have their own moments
     if progress.failed or len(progress.judged) >= MOMENTS:
         return None

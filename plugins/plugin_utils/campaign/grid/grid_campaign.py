@@ -62,6 +62,13 @@ class GridCampaign(Campaign):
         episode = super()._choose(slot)
         return episode or (None if slot.running else self._booting.last_episode(slot))
 
+    def _show_to_stages(self, episode: Episode) -> None:
+        """Keep a shared run from all stages but the grid's: only its cells' own runs can be findings."""
+        if episode.trial.purpose == "shared":
+            self.grid.record(episode)
+        else:
+            super()._show_to_stages(episode)
+
     @property
     def is_finished(self) -> bool:
         """Whether no stage would want an episode if all labs were idle. Asking changes none of them."""
@@ -77,6 +84,10 @@ class GridCampaign(Campaign):
     def chain_length(self, episode: Episode) -> int:
         """Return no limit for an episode that may be chained, as a grid replays no chain."""
         return MAX_CELLS if may_be_chained(self.space, episode) else 1
+
+    def cells_in(self, episode: Episode) -> list[CellId]:
+        """Return the cells that an episode tries."""
+        return list(episode.trial.cells) or self.cells_of(episode.plan)
 
     def cells_of(self, plan: FaultPlan) -> list[CellId]:
         """Return the cells that a plan tries."""

@@ -70,6 +70,7 @@ class GridRun(Runner[GridCampaign]):
         self._most_labs = most_labs
         self._failed_rows = failed_rows
         self._tries_fixes = tries_fixes
+        self._fixes = FixTrials(self._campaign, live)
         self._is_finished = False
         self._fruitless: set[tuple[bool, tuple[str, ...]]] = set()
         """The offers that found no episode: whether the lab needed a reset, and the running jobs."""
@@ -78,13 +79,14 @@ class GridRun(Runner[GridCampaign]):
         """The causes of the findings and the notes that have been shown."""
 
     def run(self, labs: Labs, interrupted: Callable[[], bool]) -> None:
-        """Fill in the grid, and then try the fixes of its findings if its twin can be copied."""
+        """Fill in the grid, and try the fixes of its findings if its twin can be copied."""
         super().run(labs, interrupted)
         if self._campaign.space.cluster.restores:
             self._try_fixes(labs, interrupted)
 
     def _try_fixes(self, labs: Labs, interrupted: Callable[[], bool]) -> None:
-        trials = FixTrials(self._campaign, self._summary.findings, self._live)
+        """Run the trials for which no copy was idle during the grid, and add all results to the findings."""
+        trials = self._fixes
         obstacle = NO_COPY
         if trials.left_s() and self._tries_fixes and not self._summary.ended_early:
             self._live.say("The grid is full. Trying fixes in copies of the twin.")
@@ -105,18 +107,22 @@ class GridRun(Runner[GridCampaign]):
         return max(work_s(self._summary.grid), 1.0)
 
     def next_job(self, running: Sequence[Job], needs_reset: bool = False) -> Job | None:
-        """Return the next run of a cell, if there is one beside those that are running."""
-        self._running = {job.name: job.about for job in running}  # a lab may have been lost with its job
-        offer = (needs_reset, tuple(job.name for job in running))
-        if offer in self._fruitless:
-            return None
-        job = self._job(running, needs_reset)
-        if job is None:
-            self._fruitless.add(offer)
-        return job
+        """Return the next run of a cell beside those that are running, or else the trial of a fix."""
+        episodes = [job for job in running if not job.remedies]
+        self._running = {job.name: job.about for job in episodes}  # a lab may have been lost with its job
+        offer = (needs_reset, tuple(job.name for job in episodes))
+        if offer not in self._fruitless and (job := self._job(episodes, needs_reset)):
+            return job
+        self._fruitless.add(offer)
+        is_measuring = any(episode.trial.purpose == "measure" for episode in self._running.values())
+        has_lab_to_spare = self._tries_fixes and self._campaign.grid.has_baseline and not is_measuring
+        return self._fixes.next_job(running) if has_lab_to_spare else None
 
     def record(self, job: Job, outcome: Outcome, records: Path | None) -> None:
         """Count and store an episode; show each new finding, and without a terminal each finished cell."""
+        if job.remedies:
+            self._fixes.record(job, outcome, records)
+            return
         before = self._summary.grid
         super().record(job, outcome, records)
         grid = self._summary.grid
@@ -169,7 +175,7 @@ class GridRun(Runner[GridCampaign]):
         if self._live.redraws:
             running: set[CellId] = set()
             for episode in self._running.values():
-                running.update(self._campaign.cells_of(episode.plan))
+                running.update(self._campaign.cells_in(episode))
             lines += one_screen.grid_lines(grid, running)
         self._live.show(lines)
 
@@ -182,8 +188,9 @@ class GridRun(Runner[GridCampaign]):
             elif episode and episode.trial.purpose == "boot":
                 yield f"lab {lab.number} booting all hosts"
             elif episode:
-                cells = map(grid_tables.cell_name, self._campaign.cells_of(episode.plan))
-                yield f"lab {lab.number} {lab.step} {next(cells, 'a measurement')}"
+                cells = map(grid_tables.cell_name, self._campaign.cells_in(episode))
+                company = f" and {len(episode.trial.cells) - 1} more" if episode.trial.cells else ""
+                yield f"lab {lab.number} {lab.step} {next(cells, 'a measurement')}{company}"
 
     def _summarize(self) -> None:
         summary = self._summary
@@ -200,6 +207,8 @@ class GridRun(Runner[GridCampaign]):
     def _save(self) -> None:
         super()._save()
         self._fruitless.clear()
+        if self._campaign.space.cluster.restores:
+            self._fixes.follow(self._summary.findings)
         self._is_finished = self._campaign.is_finished
 
     def _store(self, episode: Episode, records: Path | None) -> None:

@@ -10,7 +10,7 @@ from ....module_utils.services import PeerGroup
 from ....module_utils.words import listed
 from ...plan.promises import load_hosts, promises_of
 from ...site_map.reach import tiers_left_out
-from ...strategy.fault_plan import FaultPlan
+from ...strategy.fault_plan import FaultPlan, may_hit
 from ...strategy.space import Space
 
 
@@ -25,9 +25,8 @@ def hits_only_unreached(plan: FaultPlan, space: Space) -> bool:
     services = space.services
     hit = []
     for fault in plan.faults:
-        unit = dict(fault.extra_parameters).get("unit")
         hosts = set(services.nodes_of(fault.nodes))
-        hit += [group for group in services.groups if hosts & set(group.nodes) and unit in (None, group.unit)]
+        hit += [group for group in services.groups if hosts & set(group.nodes) and may_hit(fault, group.unit)]
     return bool(hit) and all(group in services.unreached for group in hit)
 
 

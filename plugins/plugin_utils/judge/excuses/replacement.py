@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ....module_utils.words import listed
 from ...records.judgement import Excuse, Symptom
 from ..evidence import RunEvidence
 
@@ -24,7 +25,7 @@ def excuses(evidence: RunEvidence) -> Iterator[Excuse]:
     rehearsal = evidence.records.rehearsal
     if not (fault and rehearsal and rehearsal.replaced_s is not None):
         return
-    sentence = f"That is excused, as fault {fault.id} has replaced {fault.targets[0]}."
+    sentence = f"That is excused, as fault {fault.id} has replaced {listed(fault.targets)}."
     excuse = Excuse(
         name=NAME, sentence=sentence, covers=MEANWHILE, nodes=fault.targets, from_s=rehearsal.from_s
     )

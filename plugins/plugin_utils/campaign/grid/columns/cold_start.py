@@ -48,10 +48,12 @@ class ColdStart(SingleFault):
     # The boots that it needs
 
     def wants_a_boot(self, space: Space) -> bool:
-        """Return whether the first watched boot is to come, or the repeat of one that has shown a finding."""
+        """Return whether the first watched boot is to come, or a repeat that confirms its findings."""
         boots = space.boots
         may_repeat = boots.can_be_watched and len(boots.watched) < CONFIRMING_FAILURES
-        return boots.awaits_first or (may_repeat and bool(self.failed_parts(space)))
+        return boots.awaits_first or (
+            may_repeat and not all(map(boots.is_confirmed, self.failed_parts(space)))
+        )
 
     def wants_a_reset(self, space: Space) -> bool:
         """Return whether the only reset so far has failed, and nothing tells if that was an accident."""

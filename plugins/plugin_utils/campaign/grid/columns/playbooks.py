@@ -22,6 +22,7 @@ from ..cell_progress import CellProgress
 from ..column import Cost, GridCell, variant_for
 from ..grid_results import CellResult
 from ..rows import busiest
+from ..sharing.playbooks import PlaybooksOnce
 from .under_load import UnderLoad
 
 TWICE: ExtraParameters = (("twice", True),)
@@ -32,6 +33,7 @@ class _Playbooks(UnderLoad):
     """Runs the playbooks after some other faults, and shows only what the playbooks cost and change."""
 
     cost = Cost.PLAYBOOKS
+    sharing = PlaybooksOnce()
 
     @abstractmethod
     def faults_before(self, space: Space) -> list[CellFault] | None:

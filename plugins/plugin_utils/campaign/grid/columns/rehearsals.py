@@ -33,6 +33,7 @@ from ..rehearsals.renewal_verdicts import renewal_words
 from ..rehearsals.renewing import Renewing
 from ..rehearsals.replacing import Replacing
 from ..rows import Target
+from ..sharing.replacements import ReplacedTogether
 from .single_fault import SingleFault
 from .under_load import Timetable
 
@@ -56,7 +57,7 @@ class Rehearsal(SingleFault):
     from passing. The judge adds the outages and the lost writes, as in any run.
     """
 
-    cost = Cost.PLAYBOOKS
+    cost = Cost.REHEARSAL
 
     @abstractmethod
     def rehearse(self, site: RunningSite) -> Iterable[Item]:
@@ -174,6 +175,7 @@ class Replaced(Rehearsal):
     """Takes the first host of each kind, which roles tend to treat as the founder of its cluster."""
 
     cost = Cost.NEW_HOST
+    sharing = ReplacedTogether()
 
     def rehearse(self, site: RunningSite) -> Iterable[Item]:
         """Back the host up, give it a new disk, set it up and restore it. The last step has the words."""

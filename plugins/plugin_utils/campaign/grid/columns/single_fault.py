@@ -17,6 +17,7 @@ from ..cell_progress import CellProgress
 from ..column import GridCell, Prior, variant_for
 from ..grid_results import CellResult, CellState, Table
 from ..rows import Target, busiest, connection_row, host_targets, unit_targets
+from ..sharing.units import UnitsTogether
 from .under_load import Timetable, UnderLoad
 
 MIN_ISOLATED_MS = 16_000
@@ -32,6 +33,8 @@ class SingleFault(UnderLoad):
         self.title = variant.title
         self.meaning = variant.meaning
         self.place = variant.place
+        if variant.hits_unit:
+            self.sharing = UnitsTogether()
 
     def cells(self, space: Space) -> Iterator[GridCell]:
         """Yield a cell for each target. A pass needs those that `outage.also` asks for, too."""

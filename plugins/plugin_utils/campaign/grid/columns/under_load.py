@@ -10,7 +10,7 @@ from typing import NamedTuple
 from .....module_utils.fault_variant import BOOTS
 from ....plan.promises import promises_of
 from ....records.outage import FaultCost
-from ....records.plan_site import CALM_S
+from ....records.plan_site import CALM_S, LEAST_TAIL_S
 from ....strategy.accepted_failures import accepting_entries
 from ....strategy.durations import needed_ms
 from ....strategy.fault_plan import DrawnFault, FaultPlan
@@ -75,7 +75,10 @@ class UnderLoad(Column):
             )
             at_ms += for_ms + times.after_ms
         plan = FaultPlan(0, tuple(self.arrange(faults)))
-        return plan._replace(duration_ms=max(needed_ms(plan, space), plan.end_ms + times.after_ms))
+        watched_ms = _watched_until_ms(plan, space)
+        return plan._replace(
+            duration_ms=max(needed_ms(plan, space), plan.end_ms + times.after_ms, watched_ms)
+        )
 
     def timetable(self, space: Space) -> Timetable:
         """Return times that are long enough for a failover, or else to judge `longest_outage`."""
@@ -89,7 +92,7 @@ class UnderLoad(Column):
 
     def time_to_serve_ms(self, cell: GridCell, space: Space) -> int:
         """Return within what time a cell's hosts must serve again; 0 if they are no single point."""
-        if self.runs_playbooks:  # those should take nothing away, and a rehearsal has promises of its own
+        if self.is_of_controller:  # playbooks should take nothing away, and a rehearsal has its own promises
             return 0
         return max((time_to_serve_ms(hit, space) for hit in cell.hits), default=0)
 
@@ -172,6 +175,15 @@ class UnderLoad(Column):
     def notes_on(self, outcome: Outcome) -> list[str]:
         """Return what a cell says after its cost, each in a few words."""
         return []
+
+
+def _watched_until_ms(plan: FaultPlan, space: Space) -> int:
+    """Return until when a site's own health checks may still act on a plan's faults."""
+    if not (plan.faults and space.services.groups):
+        return 0
+    last = max(plan.faults, key=lambda fault: fault.end_ms)
+    lasts = space.choices[last.variant].kind.acts_throughout(space.params(last.variant))
+    return (last.end_ms if lasts else last.at_ms) + round(1000 * LEAST_TAIL_S)
 
 
 def _why_no_reboot(cell: GridCell, space: Space) -> str:

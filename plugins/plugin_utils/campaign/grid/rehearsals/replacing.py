@@ -42,7 +42,9 @@ HOPELESS_S = 15.0
 
 
 class Replacing:
-    """The replacement of one host. Any method raises Stopped, LabError or OSError.
+    """The replacement of one host, or of several that need only the playbooks.
+
+    Any method raises Stopped, LabError or OSError.
 
     A step that fails and a host that does not return are findings, unless the twin or the host's peers are
     the cause. Lost writes are left to the judge.
@@ -56,15 +58,19 @@ class Replacing:
         self._planned = planned
         self._record = record
         self._run = runner.rehearsing.run
-        self._host = runner.rehearsing.fault.targets[0]
-        groups = [group.nodes for group in self._run.plan.site.groups if self._host in group.nodes]
-        self._peers = list(dict.fromkeys(node for nodes in groups for node in nodes if node != self._host))
+        self._hosts = runner.rehearsing.fault.targets
+        self._names = listed(self._hosts)
+        self._has_peers = all(map(self._peers_of, self._hosts))
         self._sees_requests = all(part.is_url for part in self._run.plan.load)  # a command may take any time
+
+    def _peers_of(self, host: str) -> list[str]:
+        groups = [group.nodes for group in self._run.plan.site.groups if host in group.nodes]
+        return list(dict.fromkeys(node for nodes in groups for node in nodes if node not in self._hosts))
 
     def items(self) -> Iterator[Item]:
         """Take the steps in turn, and yield what they have shown."""
         planned = self._planned
-        if not can_replace(self._standing_in.paths, self._host):
+        if not all(can_replace(self._standing_in.paths, host) for host in self._hosts):
             self._record.words = "not checked"
             yield self._unchecked(
                 "The twin has no copy from before its playbooks; run `testbed down` and `up`."
@@ -76,21 +82,22 @@ class Replacing:
             return
         replaced_s = self._record.replaced_s = self._runner.now_s()
         self._record.write(self._run.folder)
-        replace_host(self._standing_in.paths, self._host)
-        self._standing_in.install_trust([self._host])  # the new disk may be older than an authority
+        for host in self._hosts:
+            replace_host(self._standing_in.paths, host)
+        self._standing_in.install_trust(self._hosts)  # the new disk may be older than an authority
         name, result = self._set_up()
         self._reopen_relays()
         if planned.backup:
             self._record.unsaved_s = (backup_s, self._runner.now_s())
-        if result.obstacle and (planned.backup or not self._peers):
+        if result.obstacle and (planned.backup or not self._has_peers):
             self._record.lacks_host = True
             yield self._of_step(name, result, NOT_REPLACED)
             return
         missing = self._await_return(RETURN_S if result.has_succeeded else HOPELESS_S)
         back_s = self._runner.now_s() - replaced_s
         has_rejoined = result.has_succeeded and missing in ([], [NOT_SERVING])
-        if self._peers and not planned.backup and not has_rejoined:
-            self._record.left_out = [self._host]
+        if self._has_peers and not planned.backup and not has_rejoined:
+            self._record.left_out = list(self._hosts)
         refused = {} if has_rejoined or planned.is_promised else self._refused_units(missing)
         if refused and result.has_succeeded:
             missing = unexplained(missing, refused, self._known_flows())
@@ -101,13 +108,13 @@ class Replacing:
             yield self._of_step(name, result, NOT_REPLACED)
         else:
             yield self._of_return(missing, back_s)
-        if second := self._second_cluster():
+        for second in filter(None, map(self._second_cluster, self._hosts)):
             self._record.words = "second cluster"
             yield second
         if planned.backup and not self._run.plan.checks_data:
             self._record.words += ", no data checked"
             yield self._unchecked(
-                f"No data of {self._host} was checked. For that, add a store as a load, or a check."
+                f"No data of {self._names} was checked. For that, add a store as a load, or a check."
             )
 
     def _back_up(self) -> StepResult:
@@ -133,12 +140,12 @@ class Replacing:
             open_relay(self._runner.rehearsing.hosts, part.host, store_of(self._run.name, part))
 
     def _step(self, name: str, step: PlannedStep | None) -> StepResult:
-        variables = json.dumps({"testbed_replaced_host": self._host})
+        variables = json.dumps({"testbed_replaced_host": self._hosts[0]})
         return run_step(name, step, self._runner, ["-e", variables]) if step else StepResult()
 
     def _tar(self, *arguments: str) -> StepResult:
         command = ["sh", "-c", TAR, "tar", f"--file={KEPT}", "--directory=/", *arguments]
-        step = PlannedStep(limit_s=COPY_S, command=command, nodes=[self._host])
+        step = PlannedStep(limit_s=COPY_S, command=command, nodes=self._hosts)
         return run_step("kept_folder", step, self._runner)
 
     def _maps(self) -> RunMaps:
@@ -172,19 +179,22 @@ class Replacing:
 
     def _refused_units(self, missing: list[Return]) -> dict[str, str]:
         """Return the units of the new host that their peers have refused, with the words that show it."""
-        own = [group for group in self._run.plan.site.groups if self._host in group.nodes]
-        with_peers = {group.unit for group in own if len(group.nodes) > 1}
-        units = sorted(with_peers & {part.unit for part in missing})
-        answer = self._runner.ask(self._host, "after_boot", {"units": units}, BootFacts)
-        return refused_units({unit: answer.journals.get(unit, []) for unit in units})
+        refused: dict[str, str] = {}
+        for host in self._hosts:
+            own = [group for group in self._run.plan.site.groups if host in group.nodes]
+            with_peers = {group.unit for group in own if len(group.nodes) > 1}
+            units = sorted(with_peers & {part.unit for part in missing})
+            answer = self._runner.ask(host, "after_boot", {"units": units}, BootFacts)
+            refused |= refused_units({unit: answer.journals.get(unit, []) for unit in units})
+        return refused
 
     def _of_refusal(self, refused: dict[str, str]) -> Item:
         unit, words = next(iter(refused.items()))
         self._record.words = "refused by its peers"
         return self._unchecked(
-            f'The peers of the new {self._host} refuse its {short_name(unit)} ("{words}"). Name the playbook '
-            "that makes them accept it, and sets it up, in system.yml: "
-            f"`rehearse: {{replacement: {{{self._host}: {{deploy: add-member.yml}}}}}}`."
+            f'The peers of the new {self._names} refuse its {short_name(unit)} ("{words}"). '
+            "Name the playbook that makes them accept it, and sets it up, in system.yml: "
+            f"`rehearse: {{replacement: {{{self._hosts[0]}: {{deploy: add-member.yml}}}}}}`."
         )
 
     def _of_return(self, missing: list[Return], back_s: float) -> Item:
@@ -192,14 +202,14 @@ class Replacing:
             duration = took(back_s - CALM_S if self._sees_requests else back_s)
             verb = "serves" if self._sees_requests else "runs"
             self._record.words = f"{verb if self._planned.backup else 'back'} after {duration}"
-            sentence = f"The new {self._host} {verb} after {duration}."
-            return Item(name=self._host, status=Status.PASSED, sentence=sentence)
+            sentence = " ".join(f"The new {host} {verb} after {duration}." for host in self._hosts)
+            return Item(name=self._names, status=Status.PASSED, sentence=sentence)
         if missing == [NOT_SERVING]:  # the judge fails that from the history, and knows a starved machine
             self._record.words = "does not serve"
-            sentence = f"The new {self._host} runs, but was not seen to serve."
-            return Item(name=self._host, status=Status.UNDECIDED, sentence=sentence, hosts=[self._host])
+            sentence = f"The new {self._names} runs, but was not seen to serve."
+            return Item(name=self._names, status=Status.UNDECIDED, sentence=sentence, hosts=self._hosts)
         self._record.words = "does not serve" if self._planned.backup else "does not rejoin"
-        sentence = f"The new {self._host} {self._record.words}: {missing[0].missing.removesuffix('.')}."
+        sentence = f"The new {self._names} {self._record.words}: {missing[0].missing.removesuffix('.')}."
         deploy = self._planned.deploy
         where = deploy.playbook.files[:1] if deploy and deploy.playbook else []
         return self._failure(sentence, NOT_REPLACED, StepResult(where=where))
@@ -210,36 +220,36 @@ class Replacing:
         ]
         if result.obstacle:
             self._record.words = "not checked"
-            return self._unchecked(f"{subject} {self._host} was not checked: {result.obstacle}.")
+            return self._unchecked(f"{subject} {self._names} was not checked: {result.obstacle}.")
         self._record.words = f"{name} failed"
-        item = self._failure(f"{subject} {self._host} fails: {result.failure}.", kind, result)
+        item = self._failure(f"{subject} {self._names} fails: {result.failure}.", kind, result)
         if name == "restore" and not self._planned.kept_folder:
-            item.why = [f"A backup that lies only on {self._host} is lost with its disk."]
+            item.why = [f"A backup that lies only on {self._names} is lost with its disk."]
         return item
 
     def _failure(self, sentence: str, kind: str, result: StepResult) -> Item:
         title = (
-            f"The backup of {self._host} fails"
+            f"The backup of {self._names} fails"
             if kind == BACKUP_FAILED
-            else f"{self._host} cannot be replaced"
+            else f"{self._names} cannot be replaced"
         )
         return Item(
-            name=self._host, status=Status.FAILED, sentence=sentence, hosts=[self._host], kind=kind,
+            name=self._names, status=Status.FAILED, sentence=sentence, hosts=self._hosts, kind=kind,
             title=title, log=result.log, where=list(result.where),
         )  # fmt: skip
 
     def _unchecked(self, sentence: str) -> Item:
-        return Item(name=self._host, status=Status.NOT_CHECKED, sentence=sentence, hosts=[self._host])
+        return Item(name=self._names, status=Status.NOT_CHECKED, sentence=sentence, hosts=self._hosts)
 
-    def _second_cluster(self) -> Item | None:
+    def _second_cluster(self, host: str) -> Item | None:
         """Return the finding that the new host takes writes, but lacks one that a peer has."""
-        if self._planned.backup or not self._peers:
+        if self._planned.backup or not self._has_peers:
             return None
         for place in range(len(self._run.plan.store_writers)):
-            if self._has_first_write(place, self._host) is False:
-                having = [peer for peer in self._peers if self._has_first_write(place, peer)]
+            if self._has_first_write(place, host) is False:
+                having = [peer for peer in self._peers_of(host) if self._has_first_write(place, peer)]
                 if having:
-                    return self._founded(having)
+                    return self._founded(host, having)
         return None
 
     def _has_first_write(self, place: int, host: str) -> bool | None:
@@ -258,8 +268,7 @@ class Replacing:
         )
         return has_first if isinstance(has_first, bool) else None
 
-    def _founded(self, peers: list[str]) -> Item:
-        host = self._host
+    def _founded(self, host: str, peers: list[str]) -> Item:
         played = read_playbook_runs(self._run.folder, []).values()
         tasks = [task for run in played for task in run.having("changed")]
         of_peers = {task.place for run in played for task in run.tasks if task.host != host}

@@ -50,8 +50,8 @@ class CellFinding(NamedTuple):
 
     @property
     def is_confirmed(self) -> bool:
-        """Whether it has failed too often after a reset for an accident."""
-        return self.fresh.failed >= CONFIRMING_FAILURES
+        """Whether a recorded setting explains it, or it has failed too often for an accident."""
+        return self.fresh.failed >= CONFIRMING_FAILURES or self.episode.outcome.is_due_to_setting(self.kind)
 
 
 class CellFindings:
@@ -119,18 +119,18 @@ class CellFindings:
                 since = [run for run in runs[runs.index(own[0]) :] if run not in earlier]
                 yield self._finding(kind, own, since)
 
-    def _is_fresh(self, run: Episode) -> bool:
+    def _is_fresh(self, run: Episode, kind: str) -> bool:
         """Return whether no earlier cell is suspected of a run's failure. Attached hosts have no resets."""
-        return not (run.follows and self._space.profile.resets_system)
+        return not (run.follows and self._space.profile.resets_system) or run.outcome.is_due_to_setting(kind)
 
     def _finding(self, kind: str, failed: list[Episode], runs: list[Episode]) -> CellFinding:
         fresh = Tally()
         for run in runs:
-            if self._is_fresh(run):
+            if self._is_fresh(run, kind):
                 fresh.add(run.outcome.shows(kind))
         # Its scenario is run again after a fix, so it should fail from a reset, and soon.
         episode = min(failed, key=lambda run: (bool(run.follows), run.plan.duration_ms))
-        chained = 1 if self._is_fresh(episode) else self._chained[episode.number]
+        chained = 1 if self._is_fresh(episode, kind) else self._chained[episode.number]
         finding = CellFinding(
             kind, episode, failed[0], len(failed), fresh, needs_faults=True, chained=chained
         )

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections import defaultdict
+from collections.abc import Sequence
 
 from ....plan.promises import promises_of
 from ....records.spelling import column_in_files
@@ -15,7 +16,7 @@ from ....strategy.fault_plan import FaultPlan
 from ....strategy.limits import MAX_CELLS
 from ....strategy.space import Space
 from ....strategy.stages.stage import Slot
-from ....strategy.trial import Episode
+from ....strategy.trial import Episode, Trial
 from ..cell_progress import CellProgress, CellRun, belongs_to
 from ..cells import CellKey, cells_of, key_of
 from ..column import GridCell, plan_of
@@ -58,9 +59,14 @@ class Cells(ABC):
         """Return the next run of the cell with the lowest rank that needs one."""
         if slot.is_measuring or not self._may_run(slot):
             return None
-        for cell in sorted(self._free_cells(slot), key=lambda cell: self._rank(cell, slot)):
+        free = self._free_cells(slot)
+        for cell in sorted(free, key=lambda cell: self._rank(cell, slot)):
             if run := self._next_run(cell):
-                return slot.fill(run.trial, run.options)
+                return slot.fill(self._shared_trial(cell, free) or run.trial, run.options)
+        return None
+
+    def _shared_trial(self, cell: GridCell, free: Sequence[GridCell]) -> Trial | None:
+        """Return a trial that tries some other `free` cells together with this one, if there is any."""
         return None
 
     def _free_cells(self, slot: Slot) -> list[GridCell]:
@@ -68,6 +74,8 @@ class Cells(ABC):
         running = [*slot.running_plans("cell"), *slot.running_plans("recheck")]
         taken = {key_of(plan.faults, self._space) for plan in running}
         cells = cells_of(self._space)
+        sharing = {cell_id for trial in slot.running for cell_id in trial.cells}
+        taken.update(self._key(cell) for cell in cells if cell.id in sharing)
         is_redeploying = any(cell.column.runs_playbooks and self._key(cell) in taken for cell in cells)
         free = []
         for cell in cells:
@@ -158,5 +166,5 @@ class Cells(ABC):
 
 
 def needs_reset(cell: GridCell, run: CellRun | None) -> bool:
-    """Return whether a cell's next run must follow a reset, as the playbooks always do."""
-    return cell.column.runs_playbooks or (run is not None and run.options.needs_reset)
+    """Return whether a cell's next run must follow a reset, as the playbooks and rehearsals always do."""
+    return cell.column.is_of_controller or (run is not None and run.options.needs_reset)

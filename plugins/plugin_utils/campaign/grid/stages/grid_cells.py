@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Sequence
 from enum import IntEnum, auto
 from typing import NamedTuple
 
@@ -15,21 +16,30 @@ from ....strategy.fault_plan import FaultPlan
 from ....strategy.redeploying import runs_playbooks
 from ....strategy.space import Space
 from ....strategy.stages.stage import Slot
+from ....strategy.trial import Episode, Trial
 from ..cell_progress import CellRun
 from ..cells import cells_of, key_of
 from ..column import Cost, GridCell, plan_of
 from ..columns.no_fault import calm_run
+from ..grid_results import GridResults
 from .cell_findings import CellFindings
 from .cells import Cells, needs_reset
+from .shared_runs import SharedRuns
+
+MANY_LABS = 4
 
 
 class _Turn(IntEnum):
     """The groups of runs, in the order in which they get the labs."""
 
+    LONGEST = auto()
+    """A run of the playbooks, if many labs work. These runs follow each other, so they decide the end."""
     LIKELY = auto()
     """The first run of a cell that often fails, and is short."""
     DECIDING = auto()
     """The repeat of a cell whose first run has left open whether it fails."""
+    LONG = auto()
+    """A run of the playbooks, or one that further runs may follow, if other labs go on with the new cells."""
     NEW = auto()
     REPEAT = auto()
 
@@ -39,7 +49,7 @@ class _Rank(NamedTuple):
 
     # What would hold up the other cells
     stops_other_labs: bool
-    replaces_a_host: bool
+    holds_up_only_lab: bool
     causes_slow_reset: bool
     # What is likely to find something
     turn: _Turn
@@ -56,10 +66,10 @@ class _Rank(NamedTuple):
 class GridCells(Cells):
     """Measures every cell in full, in an order that finds most, soonest.
 
-    The cells whose columns have a `prior` come first, then all other new cells, and then the repeats.
-    Within these turns, the order ends soonest: the playbook cells lead, as they run one at a time, and a lab
-    that is reset anyway gets the runs that need a reset. If resets need the playbooks, all runs that would
-    cause one come after the others. A run that stops the other labs comes last.
+    The cells whose columns have a `prior` come first. A single lab then tries all other new cells, and then
+    the repeats. Several labs begin with what takes long, so that short cells are left for the end.
+    Within these turns, a lab that is reset anyway gets the runs that need a reset. If resets need the
+    playbooks, the runs that would cause one come after the others. A run that stops other labs comes last.
     """
 
     def __init__(self, space: Space, budget: Budget, shard: tuple[int, int], findings: CellFindings):
@@ -67,6 +77,41 @@ class GridCells(Cells):
         super().__init__(space, budget, shard, counts_only_fresh_runs=space.profile.resets_system)
         self._boots = space.boots
         self._findings = findings
+        self._shared = SharedRuns(space, self._progress_of)
+
+    def _shared_trial(self, cell: GridCell, free: Sequence[GridCell]) -> Trial | None:
+        company = next((company for company in self._companies(free) if cell in company), None)
+        trial = self._shared.trial(company) if company else None
+        return None if trial and self._space.problem(trial.plan) else trial
+
+    def _companies(self, cells: Iterable[GridCell]) -> list[list[GridCell]]:
+        """Return those of some cells that can share their first run. On attached hosts, none do."""
+        if not self._space.profile.resets_system:
+            return []
+        new = (cell for cell in cells if cell.column.sharing and not self._progress_of(cell).has_run)
+        return self._shared.companies(cell for cell in new if self._next_run(cell))
+
+    def record(self, episode: Episode) -> None:
+        """Take the result of a cell, or of all that have shared a run."""
+        super().record(episode)
+        if episode.trial.cells:
+            by_id = {cell.id: cell for cell in cells_of(self._space)}
+            company = [by_id[cell_id] for cell_id in episode.trial.cells]
+            always_open = [line for run in self._without_fault.judged for line in run.outcome.left_open]
+            self._shared.record(episode, company, always_open)
+        self._shared.answer_cells()
+
+    @property
+    def results(self) -> GridResults:
+        """All cells. Those that will share a run also share its time."""
+        results = super().results
+        shares_s: dict[CellId, float] = {}
+        for company in self._companies(cells_of(self._space)):
+            run_s = self.run_s(self._shared.trial(company).plan, company[0].column.is_of_controller)
+            shares_s |= {cell.id: round(run_s / len(company), 1) for cell in company}
+        for result in results.cells:
+            result.takes_s = shares_s.get(result.id, result.takes_s)
+        return results
 
     def _may_run(self, slot: Slot) -> bool:
         has_ended_a_run = bool(self._budget.spent_s)
@@ -76,11 +121,11 @@ class GridCells(Cells):
         has_resets = self._space.profile.resets_system
         progress = self._progress_of(cell)
         run = self._next_run(cell)
-        turn = self._turn(cell)
-        hinted = [name for boot, _at_s in self._boots.watched for name in boot.not_restarted]
+        turn = self._turn(cell, labs=slot.running.total() + 1)
+        hinted = self._boots.not_restarted
         return _Rank(
             stops_other_labs=progress.suspect is not None and bool(run and run.options.runs_alone),
-            replaces_a_host=cell.column.cost == Cost.NEW_HOST,
+            holds_up_only_lab=cell.column.cost == Cost.NEW_HOST and not slot.running,
             causes_slow_reset=self._boots.resets_need_playbooks and self._causes_reset(cell, run),
             turn=turn,
             prior=cell.column.prior(cell, self._space) if turn == _Turn.LIKELY else 0,
@@ -92,8 +137,13 @@ class GridCells(Cells):
             inconclusive_runs=len(progress.inconclusive),
         )
 
-    def _turn(self, cell: GridCell) -> _Turn:
+    def _turn(self, cell: GridCell, labs: int) -> _Turn:
         progress = self._progress_of(cell)
+        if cell.column.runs_playbooks and labs >= MANY_LABS:
+            return _Turn.LONGEST
+        may_be_followed = bool(progress.failed) and not cell.is_baseline
+        if labs > 1 and (cell.column.is_of_controller or may_be_followed):
+            return _Turn.LONG
         if progress.judged:
             # Other failures count as their faults' own only once this one is settled.
             return _Turn.DECIDING if cell.is_baseline else _Turn.REPEAT
@@ -108,8 +158,12 @@ class GridCells(Cells):
         return cell.has_part(BOOTS, self._space) or cell.has_part(COLD, self._space)
 
     def _waits_for_baseline(self, cell: GridCell) -> bool:
-        """Let reboots wait for the first boot too, which shows the units that only the seal stops."""
-        return super()._waits_for_baseline(cell) or (self._boots.awaits_first and self._boots_hosts(cell))
+        """Let reboots wait for the first boot too, which shows the units that only the seal stops.
+
+        So do the playbooks, which may share their run with reboots.
+        """
+        needs_first_boot = self._boots_hosts(cell) or cell.column.runs_playbooks
+        return super()._waits_for_baseline(cell) or (self._boots.awaits_first and needs_first_boot)
 
     def _causes_reset(self, cell: GridCell, run: CellRun | None) -> bool:
         """Return whether a run needs a reset before it, or after it on a site that cannot boot."""
