@@ -10,8 +10,10 @@ from pathlib import Path
 from typing import Any, Optional
 
 from ..node_names import is_address, kernel_host_name
+from . import module_cache
 from .cgroup import CPU_WEIGHT, Limits
 from .site_node import SiteNode, apt_files, site_files
+from .site_server import source_of
 
 AS_IN_DOCKER = (
     "etc/systemd/system/systemd-networkd.service.d/eth0.conf",
@@ -19,6 +21,7 @@ AS_IN_DOCKER = (
     'ip link property add dev eth0 altname host0"\n',
 )
 """The file that names a node's interface eth0, as images expect; host0 remains its second name."""
+MODULE_CACHE = "ansible_module_cache"
 
 
 @dataclass(frozen=True)
@@ -81,10 +84,15 @@ def node_specs(params: dict[str, Any]) -> list[NodeSpec]:
 
 def identity_files(spec: NodeSpec, authorized_key: str, hosts: dict[str, str]) -> dict[str, tuple[str, int]]:
     """Return the text and mode of the files with the node's identity, by path below its root."""
-    root_key = {"root/.ssh/authorized_keys": (f"{authorized_key}\n", 0o600)}
+    cache = f"usr/lib/python3/dist-packages/{MODULE_CACHE}"
+    common = {
+        "root/.ssh/authorized_keys": (f"{authorized_key}\n", 0o600),
+        f"{cache}.py": (source_of(module_cache), 0o644),
+        f"{cache}.pth": (f"import {MODULE_CACHE}; {MODULE_CACHE}.install()\n", 0o644),
+    }
     if spec.site:
         lab_address = f"{spec.address}/{spec.prefix_length}"
-        files = {**site_files(spec.name, spec.site, lab_address, authorized_key), **root_key}
+        files = {**site_files(spec.name, spec.site, lab_address, authorized_key), **common}
         if any(Path(image, "etc/apt").is_dir() for image in spec.images):
             files.update(apt_files())
         return files
@@ -98,7 +106,7 @@ def identity_files(spec: NodeSpec, authorized_key: str, hosts: dict[str, str]) -
         "etc/hostname": (f"{kernel_host_name(spec.name)}\n", 0o644),
         "etc/hosts": (f"127.0.0.1 localhost\n{host_lines}", 0o644),
         "etc/systemd/network/10-testbed.network": (network, 0o644),
-        **root_key,
+        **common,
     }
 
 

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import inspect
 import tempfile
 from collections.abc import Sequence
 from pathlib import Path
@@ -13,11 +12,10 @@ from typing import Any, Optional
 from ..lab.command import run
 from ..lab.node_spec import NodeSpec, identity_files
 from ..lab.root_files import write_below
-from . import kernel, module_cache
+from . import kernel
 from .vm_image import DEFAULT_BYTES, VmImages
 
 DISK, INITRD = "disk.qcow2", "initrd.cpio"
-MODULE_CACHE = "ansible_module_cache"
 
 
 class KernelBoot:
@@ -58,9 +56,6 @@ def _lay_out(top: Path, spec: NodeSpec, authorized_key: str, host_key: Path, hos
     for suffix, mode in (("", 0o600), (".pub", 0o644)):
         text = host_key.with_name(host_key.name + suffix).read_text(encoding="utf-8")
         texts[f"identity/etc/ssh/ssh_host_ed25519_key{suffix}"] = (text, mode)
-    cache = f"identity/usr/lib/python3/dist-packages/{MODULE_CACHE}"
-    texts[f"{cache}.py"] = (inspect.getsource(module_cache), 0o644)
-    texts[f"{cache}.pth"] = (f"import {MODULE_CACHE}; {MODULE_CACHE}.install()\n", 0o644)
     address = f"ADDRESS={spec.address}/{spec.prefix_length}\nGATEWAY={spec.gateway}\n"
     texts["address"] = (address, 0o644)
     for name, (text, mode) in texts.items():

@@ -8,7 +8,7 @@ import zipfile
 from pathlib import Path
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.vms import module_cache
+from ansible_collections.foundation.testbed.plugins.module_utils.lab import module_cache
 
 TASK = """
 import runpy, sys

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Keep the compiled code of Ansible's modules on a virtual machine, where this file is installed by itself.
+"""Keep the compiled code of Ansible's modules on a node of a lab, where this file is installed by itself.
 
 Ansible sends each task as a zip file of sources, and Python compiles every file in it twice. That is half of
 a short task's time. Code is kept by its source's checksum, in memory, so that no disk fault can damage it.
