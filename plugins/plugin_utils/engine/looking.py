@@ -63,11 +63,11 @@ class Cartographer:
         idle = self.flows()
         return self.loaded(idle, load) if load else under_load(idle, idle, 0, WINDOW_S)
 
-    def loaded(self, idle: SiteMap, load: LoadTry) -> SiteMap:
+    def loaded(self, idle: SiteMap, load: LoadTry, seconds: float = WINDOW_S) -> SiteMap:
         """Watch the site while one host sends a load, and compare that with its idle flows."""
-        answers = self._ask_all([*self.nodes, load.host], WINDOW_S, counts=True, load=load)
+        answers = self._ask_all([*self.nodes, load.host], seconds, counts=True, load=load)
         own = answers[load.host]
-        return under_load(idle, self._join(answers), own.requests if isinstance(own, Look) else 0, WINDOW_S)
+        return under_load(idle, self._join(answers), own.requests if isinstance(own, Look) else 0, seconds)
 
     def needs(self) -> dict[str, Needs]:
         """Return the dependencies between the units of each host that has several, and tells them."""

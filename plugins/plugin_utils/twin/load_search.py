@@ -44,6 +44,8 @@ from .store_proposal import StoreLoad, one_for_each_store, store_candidates, sto
 from .store_search import SiteVariables, StoreSearch
 
 MAX_WATCHED = 16
+GLANCE_S = 1.0
+"""For how long a candidate is watched at first."""
 MAX_NAMES = 10
 MAX_ORDERED_NAMES = 8
 _NAMES = TypeAdapter(list[HostName])
@@ -138,7 +140,10 @@ class LoadSearch:
         return found
 
     def _watched_rank(self, candidate: Candidate) -> Rank:
-        loaded = self._cartographer.loaded(self._idle, _as_try(candidate, self._system, self._observer))
+        load = _as_try(candidate, self._system, self._observer)
+        loaded = self._cartographer.loaded(self._idle, load, GLANCE_S)
+        if not loaded.has_load:  # its requests are too slow to stand out so soon
+            loaded = self._cartographer.loaded(self._idle, load)
         return rank_of(candidate, loaded, self._tier_of)
 
 
