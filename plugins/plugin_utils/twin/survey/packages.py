@@ -32,7 +32,7 @@ PROGRAM_PACKAGES = {
 }
 RESOLVER = "systemd-resolved"
 RESOLVER_PACKAGE_SINCE = "22.10"
-_NAMES = re.compile(r"^(?:Package|Provides): (.*)$", re.MULTILINE)
+_NAMES = re.compile(r"\nP(?:ackage|rovides): (.*)")  # a fixed start is found many times faster than `^`
 _PACKAGE = re.compile(r"([a-z0-9][a-z0-9+.-]+)(=\S+)?")
 
 
@@ -55,7 +55,8 @@ def available_packages(release: Release) -> Collection[str] | None:
 
 def parse_names(listing: str) -> set[str]:
     """Return the real and virtual packages in the output of `apt-cache dumpavail`. Pure."""
-    return {part.strip().partition(" ")[0] for line in _NAMES.findall(listing) for part in line.split(",")}
+    lines = _NAMES.findall(f"\n{listing}")
+    return {part.strip().partition(" ")[0] for line in lines for part in line.split(",")}
 
 
 def missing_packages(
