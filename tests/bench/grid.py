@@ -1,14 +1,16 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Time the grid of the example site with its four mistakes, beside that of release 0.28.4.
+"""Time the grid of the example site with its four mistakes, beside that of an earlier commit.
 
 The CPU time is that of the whole machine, so run nothing else. The environment may set ONLY to some of:
-present, alone (the outages in one lab), earlier, and busy (the corrected site beside four busy loops).
+present, alone (the outages in one lab), earlier, busy (the corrected site beside four busy loops), and
+units (one host with 60 units). PROJECT names a folder in which `testbed new` has run, instead of the example.
 """
 
 from __future__ import annotations
 
 import os
+import shutil
 import tempfile
 import time
 from pathlib import Path
@@ -20,6 +22,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagn
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.words import took
 from ansible_collections.foundation.testbed.tests.bench.overhead import ROOT, check_out_earlier
 from ansible_collections.foundation.testbed.tests.bench.twin_folder import TwinFolder
+from ansible_collections.foundation.testbed.tests.support import many_units_site
 from ansible_collections.foundation.testbed.tests.support.busy_loops import busy_loops
 from ansible_collections.foundation.testbed.tests.support.cpu_time import machine_cpu_s
 from ansible_collections.foundation.testbed.tests.support.example_site import (
@@ -28,13 +31,15 @@ from ansible_collections.foundation.testbed.tests.support.example_site import (
     write_twin,
 )
 
-EARLIER = "3afe77ac"
+EARLIER = "02a02b03"
 SYSTEM = "gridbench"
-PARTS = ("present", "alone", "earlier", "busy")
+PARTS = ("present", "alone", "earlier", "busy", "units")
 FAILOVERS = "lb,web,crashed,paused,cut off"
 """The cells whose outages are compared with those of one lab."""
 VERDICTS = (0, 10, 11)
 LOOK_S = 3.0
+NOT_OWN = {"Build the root file systems": "Boot all nodes", "Run the site's own playbooks": "PLAY RECAP"}
+"""The words with which `up -v` begins and ends the steps that are not the testbed's own."""
 TOPICS = {Topic.ADDRESS_STAYS, Topic.BAD_TAKEOVER, Topic.NOT_ENABLED, Topic.NOT_RESTARTED}
 """The causes of the four mistakes."""
 
@@ -50,10 +55,30 @@ class Grid(NamedTuple):
 
 
 class Twin(TwinFolder):
-    """The example's twin in a `folder`, under the testbed of a `checkout`."""
+    """A twin whose `up` and grids are timed."""
 
-    def __init__(self, checkout: Path, folder: Path, has_mistakes: bool = True):
-        super().__init__(write_twin(folder, SYSTEM, "10.92.90.0/24", has_mistakes, checkout), checkout)
+    @classmethod
+    def of_project(cls, checkout: Path, folder: Path, has_mistakes: bool = True) -> Twin:
+        """Return the twin of PROJECT, or else that of the example, in a new folder."""
+        if project := os.environ.get("PROJECT"):
+            return cls(shutil.copytree(project, folder, symlinks=True), checkout)
+        return cls(write_twin(folder, SYSTEM, "10.92.90.0/24", has_mistakes, checkout), checkout)
+
+    def up(self) -> None:
+        """Create and deploy the twin, and report the testbed's own share of that."""
+        began_s = time.monotonic()
+        process = self.start("up", "-v")
+        seen_s: dict[str, float] = {}
+        while process.poll() is None:
+            time.sleep(0.1)
+            log = (self.folder / "bench.log").read_text(encoding="utf-8")
+            for words in (*NOT_OWN, *NOT_OWN.values()):
+                if words in log:
+                    seen_s.setdefault(words, time.monotonic())
+        self._require_status("up", process.returncode, (0,))
+        whole_s = time.monotonic() - began_s
+        own_s = whole_s - sum(seen_s[end] - seen_s[start] for start, end in NOT_OWN.items())
+        print(f"up: {took(whole_s)}, of which {own_s:.0f} s are the testbed's own", flush=True)
 
     def grid(self, label: str, *arguments: str) -> Grid:
         """Run and report a grid."""
@@ -109,17 +134,22 @@ def main() -> None:
     present = None
     with tempfile.TemporaryDirectory() as work:
         if parts & {"present", "alone"}:
-            with Twin(ROOT, Path(work, "present")).running() as twin:
+            with Twin.of_project(ROOT, Path(work, "present")).running() as twin:
                 present = twin.grid("this release")
                 if "alone" in parts:
                     compare(present.summary, twin.grid("one lab", "--labs", "1", "--only", FAILOVERS).summary)
         if "earlier" in parts:
-            with Twin(check_out_earlier(Path(work), EARLIER), Path(work, "earlier")).running() as twin:
+            checkout = check_out_earlier(Path(work), EARLIER)
+            with Twin.of_project(checkout, Path(work, "earlier")).running() as twin:
                 earlier = twin.grid(EARLIER)
             if present:
                 cpu = present.cpu_s / earlier.cpu_s
                 wall = present.wall_s / earlier.wall_s
                 print(f"grid, this release / {EARLIER}: CPU time {cpu:.2f}, wall time {wall:.2f}", flush=True)
         if "busy" in parts:
-            with Twin(ROOT, Path(work, "corrected"), has_mistakes=False).running() as twin, busy_loops(4):
-                twin.grid("corrected, beside four busy loops")
+            corrected = Twin.of_project(ROOT, Path(work, "corrected"), has_mistakes=False)
+            with corrected.running(), busy_loops(4):
+                corrected.grid("corrected, beside four busy loops")
+        if "units" in parts:
+            with Twin(many_units_site.write_twin(Path(work, "units"), SYSTEM)).running() as twin:
+                twin.grid("60 units in one lab", "--labs", "1")

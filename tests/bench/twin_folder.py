@@ -7,13 +7,12 @@ from __future__ import annotations
 import contextlib
 import os
 import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Self
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
-from ansible_collections.foundation.testbed.tests.bench.overhead import ROOT
+from ansible_collections.foundation.testbed.tests.bench.overhead import PROGRAMS, ROOT
 
 
 class TwinFolder:
@@ -21,6 +20,7 @@ class TwinFolder:
 
     def __init__(self, folder: Path, checkout: Path = ROOT):
         self.folder = folder
+        self._python = checkout / PROGRAMS / "python"
         collections = str(checkout / ".collections")
         self._environment = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": collections, "PYTHONPATH": collections}
 
@@ -28,7 +28,7 @@ class TwinFolder:
         """Start a command, whose output goes to a log."""
         with (self.folder / "bench.log").open("a", encoding="utf-8") as log:
             return subprocess.Popen(
-                [sys.executable, "-m", command.__name__, *arguments],
+                [self._python, "-m", command.__name__, *arguments],
                 cwd=self.folder,
                 env=self._environment,
                 stdin=subprocess.DEVNULL,
@@ -41,11 +41,15 @@ class TwinFolder:
         """Run a command that must succeed."""
         self._require_status(name, self.start(name, *arguments).wait(), (0,))
 
+    def up(self) -> None:
+        """Create and deploy the twin."""
+        self.call("up")
+
     @contextlib.contextmanager
     def running(self) -> Iterator[Self]:
         """Keep the twin up."""
         try:
-            self.call("up")
+            self.up()
             yield self
         finally:
             self.call("down")

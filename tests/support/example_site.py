@@ -25,7 +25,7 @@ FOUR_MISTAKES = {
 def describe_twin(folder, name, has_mistakes, checkout=ROOT):
     """Run `testbed new` in the copy of an example."""
     new = [
-        sys.executable,
+        sys.executable if checkout == ROOT else checkout / ".venv/bin/python",
         "-m",
         command.__name__,
         "new",
