@@ -179,6 +179,16 @@ def test_a_site_that_cannot_boot_first_gets_the_cells_that_need_no_reset_and_is_
     assert grid.summary.grid.untried == []
 
 
+def test_several_labs_begin_with_the_boots_of_a_host_that_lacks_a_unit_as_these_wait_longest():
+    boot = always(down("cache/redis", only_lacks_start=True))
+    grid = grid_of(boot, only=["stopped", "power cut"], labs=3)
+    firsts = [
+        job.about.plan.faults for job in grid.jobs if not job.remedies and job.about.trial.purpose == "cell"
+    ]
+    order = [(faults[0].variant, faults[0].nodes) for faults in firsts if faults]
+    assert order.index(("power-cut", ("cache1",))) < order.index(("stopped", ("cache1",)))
+
+
 def test_crashes_come_first_with_the_hinted_unit_then_the_pause_of_the_holder_and_its_takeovers():
     grid = grid_of(lambda _job: Boot(not_restarted=["cache/redis"]), only=[], labs=1)
     plans = [job.about.plan for job in grid.jobs if job.about.trial.purpose == "cell"]

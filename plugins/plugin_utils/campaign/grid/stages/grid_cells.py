@@ -39,7 +39,7 @@ class _Turn(IntEnum):
     DECIDING = auto()
     """The repeat of a cell whose first run has left open whether it fails."""
     LONG = auto()
-    """A run of the playbooks, or one that further runs may follow, if other labs go on with the new cells."""
+    """A run of the playbooks, or one that is long or may be repeated, if other labs go on with new cells."""
     NEW = auto()
     REPEAT = auto()
 
@@ -142,7 +142,7 @@ class GridCells(Cells):
         if cell.column.runs_playbooks and labs >= MANY_LABS:
             return _Turn.LONGEST
         may_be_followed = bool(progress.failed) and not cell.is_baseline
-        if labs > 1 and (cell.column.is_of_controller or may_be_followed):
+        if labs > 1 and (cell.column.is_of_controller or may_be_followed or self._will_wait_in_vain(cell)):
             return _Turn.LONG
         if progress.judged:
             # Other failures count as their faults' own only once this one is settled.
@@ -153,6 +153,14 @@ class GridCells(Cells):
         # A boot of all hosts has shown most of what a reboot of one would.
         is_covered_by_boot = self._boots_hosts(cell) and self._boots.can_be_watched
         return _Turn.LIKELY if cell.column.prior(cell, self._space) and not is_covered_by_boot else _Turn.NEW
+
+    def _will_wait_in_vain(self, cell: GridCell) -> bool:
+        """Return whether a cell boots a host that is known not to bring all its units back."""
+        services = self._space.services
+        lacking = {lack.missing.unit for lack in self._boots.lacks}
+        hosts = {node for group in services.groups if group.name in lacking for node in group.nodes}
+        hit = {node for fault in cell.hits for node in services.nodes_of(fault.nodes)}
+        return self._boots_hosts(cell) and not hosts.isdisjoint(hit)
 
     def _boots_hosts(self, cell: GridCell) -> bool:
         return cell.has_part(BOOTS, self._space) or cell.has_part(COLD, self._space)
