@@ -51,6 +51,7 @@ DEFECTS = {
     # A crash leaves its lock behind, so it never starts again.
     "worker-17": {
         "start": "/bin/sh -ec 'mkdir /run/17.lock; trap \"rmdir /run/17.lock; exit 0\" TERM; sleep 1d & wait'"
+        "\nKillMode=mixed"
     },
     # It stops with its neighbour, and nothing starts it again. A fault on both would hide that.
     "worker-31": {"unit": "Requires=worker-30.service\nAfter=worker-30.service"},
