@@ -33,7 +33,7 @@ VERDICTS = (ExitStatus.PASS, ExitStatus.VERDICT_FAIL, ExitStatus.VERDICT_UNKNOWN
 
 
 def missed_mistakes(summary: Summary) -> list[str]:
-    """Return the mistakes without a finding that has failed twice from a reset."""
+    """Return the mistakes without a confirmed finding."""
     confirmed = [finding for finding in summary.findings if finding.rate.failed]
     topics = {finding.diagnosis.topic for finding in confirmed if finding.diagnosis}
     return [variable for variable, topic in MISTAKES.items() if topic not in topics]
