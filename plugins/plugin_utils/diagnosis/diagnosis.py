@@ -142,7 +142,8 @@ class Diagnosis(BaseModel):
     @property
     def is_recorded_setting(self) -> bool:
         """Whether the cause is a setting that a host has shown, so that no repeat could end otherwise."""
-        return bool(self.cause) and self.topic in (Topic.NOT_RESTARTED, Topic.NOT_ENABLED, Topic.DEPENDENT)
+        recorded = (Topic.NOT_RESTARTED, Topic.NOT_ENABLED, Topic.DEPENDENT, Topic.RUN_FOLDER)
+        return bool(self.cause) and self.topic in recorded
 
     @property
     def finding_cause(self) -> str:
