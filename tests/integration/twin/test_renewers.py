@@ -100,7 +100,7 @@ ON_DEBIAN_13 = r"""
         acme.sh --install-cert -d script.example.org --reloadcmd {{ reload }} \
           --fullchain-file /etc/ssl/script.pem --key-file /etc/ssl/script.key
         {{ certbot }} -d seldom.example.org
-        {{ certbot }} --preferred-profile shortlived -d short.example.org --deploy-hook {{ reload }}
+        {{ certbot }} --preferred-profile shortlived -d short.example.org
       args: {creates: /etc/ssl/script.pem}
     - copy: {dest: "/etc/nginx/conf.d/{{ item.key }}.conf", content: "{{ server }}"}
       with_dict:
