@@ -1602,3 +1602,92 @@ releases:
       - stored-formats.yml
       - summary.yml
     release_date: '2027-01-05'
+  0.37.0:
+    changes:
+      breaking_changes:
+        - A self-hosted runner of the GitHub Action needs a Python 3.15 that ``actions/setup-python``
+          can find or download.
+        - If your playbooks need an older Ansible, and have used the testbed's, install
+          that version and name it in ``twin.ansible_playbook``.
+        - The machine that runs the commands needs Python 3.15 and ansible-core 2.22.
+          Install that Python, and create the testbed's environment again with it.
+      bugfixes:
+        - A challenge is asked where its name leads. A standby passed although the
+          floating address did not have its token.
+        - A crashed unit with a ``RestartSec`` above 15 s is judged by the time that
+          it takes, and is no longer inconclusive.
+        - A cron job no longer passes if its schedule never fires, or if nothing starts
+          its folder.
+        - A plain ``visudo -c`` succeeds on a twin's hosts.
+        - A service that exits while Docker is still starting its containers after
+          a fault is no longer reported as crashing by itself.
+        - A silent test that says no, as in ``grep -q ... && alert``, is no longer
+          a finding. A job that a standby skips passes if a peer has run it.
+        - A stored finding with ``max_in_flight`` runs with as many connections as
+          when it was found, and is not refused if that limit is small.
+        - A unit that has failed after the deployment again names the task that wrote
+          its file.
+        - Before Ansible 2.19, a made-up secret has fields without ``from_json``,
+          as a real one in JSON has.
+        - Docker's containers are also found under ``userns-remap``.
+        - Downloads over TLS, clients with TLS and the pytest fixture work with conda-forge's
+          Python.
+        - Each cell of a site is watched for 15 s after its fault. An outage that
+          began 12 s after a heal could be missed, or blamed on the next cell.
+        - If the only hosts have ``ansible_connection=local``, ``testbed new`` names
+          that as the reason for its refusal.
+        - If the unit podman-restart covers ``unless-stopped``, but is not enabled,
+          the diagnosis names the unit and not the policy.
+        - The finding for a certificate names the task that has ordered that certificate.
+        - The hosts of a new twin have ``dbus-user-session``, so the timers of lingering
+          users are checked.
+        - The progress line of a grid or a search names what each lab does. On some
+          file systems, it often left that out.
+        - The scenario ``foundation_memory_pressure_and_a_partition`` no longer fails
+          if etcd's leader happens to be a slow node.
+        - With ansible-core 2.22, runs reach the hosts, and a failed item of a loop
+          shows its own message.
+        - acme.sh, a renewer in a second container, and Postfix without a hook no
+          longer fail the cell ``certificates renewed`` when they are correct.
+        - lego's random sleep, and the layers in Docker's containerd store, no longer
+          leave a certificate unchecked.
+      minor_changes:
+        - A certificate that can expire between two runs of its job, or before a job
+          reloads its server, is a finding.
+        - A failure that a recorded setting explains, such as ``Restart=no``, is not
+          repeated, and its fix is tried once. Idle copies try fixes during the grid.
+        - A port that was filtered after the deployment, and is open after a boot,
+          is a finding of the cell ``cold start``.
+        - A program that starts with a unit, beside its main one, and is missing after
+          a fault or a boot, is a finding. Workers on demand are not.
+        - A unit that lacks a folder in ``/run`` after a boot no longer makes each
+          reset of a grid run the playbooks. Its cells say ``with help``.
+        - Cells that cannot affect each other share a run, and run alone only if that
+          leaves a doubt. So do the cells of the playbooks, and replaced hosts.
+        - Containers keep the compiled code of Ansible's modules, as virtual machines
+          do. An existing lab gets this when it is created again.
+        - Each program under supervisor is a row of the grid, such as ``worker.supervisor``.
+          Findings name its setting, its task and its log, and offer a fix.
+        - Each service of a lingering user is a row of the grid, such as ``web.app.user``.
+          The grid tries a fix if it is not enabled or not restarted.
+        - If a host redirects a port, as from 80 to 8080, ``testbed up`` proposes
+          the outer one as the load.
+        - If only a restart of its server has renewed a certificate, the grid says
+          that the server's timer is not tested.
+        - The ``unit`` of an OOM kill may be a list.
+        - The cell ``scheduled jobs`` traces each job's processes. It finds a missing
+          command, and a failure in a pipe or in the background, and quotes its message.
+        - The grid finds a job that starts in every minute of one hour, a file that
+          logrotate ignores, and a service that still writes to a deleted log.
+        - The jobs in ``/etc/anacrontab`` run too.
+        - The stand-in for certificates offers Let's Encrypt's profiles, with their
+          lifetimes.
+        - With several labs, the long cells of a grid start first.
+      release_summary: Programs have rows, a job's hidden failures are found, and
+        independent cells share a run. The controller needs Python 3.15.
+    fragments:
+      - faster-grid.yml
+      - programs-and-jobs.yml
+      - python-3.15.yml
+      - release.yml
+    release_date: '2027-01-08'
