@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import os
 import subprocess
 import sys
 
@@ -14,6 +15,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.jobs.job import
 from ansible_collections.foundation.testbed.plugins.module_utils.jobs.steps import Step
 from ansible_collections.foundation.testbed.plugins.module_utils.jobs.watching import Seen, judge, with_seen
 from ansible_collections.foundation.testbed.plugins.module_utils.tracing import ptrace
+from ansible_collections.foundation.testbed.tests.support.python_path import python_path
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -146,7 +148,8 @@ def states(request, tmp_path_factory):
         (folder / name).chmod(0o755)
     commands = [*HIDDEN, *PASSED, *SKIPPED, *FAILED]
     arguments = [sys.executable, "-c", WATCH, request.param, json.dumps(commands)]
-    answers = map(json.loads, subprocess.check_output(arguments, cwd=folder, timeout=120).splitlines())
+    output = subprocess.check_output(arguments, cwd=folder, env=os.environ | python_path(), timeout=120)
+    answers = map(json.loads, output.splitlines())
     return {
         command: with_seen(JobState(status=status), Seen(*seen), ignores_status=True)
         for command, (status, seen) in zip(commands, answers, strict=True)
