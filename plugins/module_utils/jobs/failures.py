@@ -188,8 +188,10 @@ def _missing_commands(step: Step) -> Iterator[Failure]:
         last_line = errors.strip().rpartition("\n")[2]
         named = _NOT_STARTED.search(last_line)
         lines = {named[1] if named else step.name: last_line} if last_line else {}
-    if not lines or _is_seen_by_a_program(step):
+    if lines and _is_seen_by_a_program(step):
         return
+    if not lines and (command := _named_but_not_started(step)):
+        lines = {command: errors.strip()}
     for command, line in lines.items():
         name = command.rpartition("/")[2]
         shells = [one for one in _up_to_script(step) if one.source is not None]
@@ -203,6 +205,17 @@ def _missing_commands(step: Step) -> Iterator[Failure]:
             yield Failure(f"the command {command} cannot be started", line, command)
         elif not intentions.asks_for_result(source, name):
             yield Failure(f"its shell {command}", line)
+
+
+def _named_but_not_started(step: Step) -> str:
+    """Return the command that a job has given to a program such as `flock` or `find`, if it cannot start.
+
+    A program that only looks for an optional helper does so silently.
+    """
+    has_complained = bool(step.status and step.errors) and not step.children
+    if step.is_shell or step.parent is None or not (step.wanted_program and has_complained):
+        return ""
+    return next((one for one in step.parent.arguments if one.rpartition("/")[2] == step.wanted_program), "")
 
 
 def _up_to_script(step: Step) -> Iterator[Step]:

@@ -34,9 +34,21 @@ def gap_s(handle: Mapping[str, Any], title: str) -> int:
         return int(period) * SECONDS["d"] if period.isdecimal() else longest_gap_s(period) or 0
     if "table" in handle:
         lines = Path(handle["table"]).read_text(encoding="utf-8", errors="replace").split("\n")
-        words = "".join(lines[handle["line"] - 1 : handle["line"]]).split()
-        return longest_gap_s(" ".join(words[:5])) or longest_gap_s("".join(words[:1])) or 0
+        return table_gap_s(lines, handle["line"])
     return 0
+
+
+def table_gap_s(lines: list[str], number: int) -> int:
+    """Return the longest gap of a line of cron, with the other lines that have the same command. Pure."""
+    _schedule, command = _schedule_and_command("".join(lines[number - 1 : number]))
+    entries = map(_schedule_and_command, lines)
+    return longest_gap_s(*(schedule for schedule, other in entries if other == command)) or 0
+
+
+def _schedule_and_command(line: str) -> tuple[str, list[str]]:
+    words = line.split()
+    fields = 1 if line.lstrip().startswith("@") else 5
+    return " ".join(words[:fields]), words[fields:]
 
 
 def span_s(text: str) -> int:

@@ -150,14 +150,20 @@ def flaw_of(text: str) -> str:
     return ""
 
 
-def longest_gap_s(text: str) -> Optional[int]:
-    """Return the most seconds between two starts of a schedule; None if it means nothing or never fires."""
-    schedule = read_schedule(text)
-    days = [date.toordinal() for date in schedule.dates()] if schedule else []
-    if not (schedule and days):
+def longest_gap_s(*texts: str) -> Optional[int]:
+    """Return the most seconds between two starts of some schedules together; None if none ever fires."""
+    minutes_by_day: dict[int, frozenset[int]] = {}
+    for schedule in filter(None, map(read_schedule, texts)):
+        own = frozenset(60 * hour + one for hour in schedule.hours.values for one in schedule.minutes.values)
+        for date in schedule.dates() if own else ():
+            others = minutes_by_day.get(date.toordinal())
+            minutes_by_day[date.toordinal()] = own | others if others else own
+    if not minutes_by_day:
         return None
-    days.append(days[0] + CALENDAR_DAYS)
-    times = sorted(60 * hour + minute for hour in schedule.hours.values for minute in schedule.minutes.values)
-    most_days = max(later - earlier for earlier, later in zip(days, days[1:]))
-    overnight = most_days * MINUTES_OF_A_DAY + times[0] - times[-1]
-    return 60 * max([overnight, *(later - earlier for earlier, later in zip(times, times[1:]))])
+    in_order = {minutes: sorted(minutes) for minutes in set(minutes_by_day.values())}
+    gaps = [later - earlier for times in in_order.values() for earlier, later in zip(times, times[1:])]
+    days = [(day, in_order[minutes_by_day[day]]) for day in sorted(minutes_by_day)]
+    days.append((days[0][0] + CALENDAR_DAYS, days[0][1]))
+    for (day, times), (next_day, next_times) in zip(days, days[1:]):
+        gaps.append((next_day - day) * MINUTES_OF_A_DAY + next_times[0] - times[-1])
+    return 60 * max(gaps)

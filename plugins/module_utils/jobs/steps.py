@@ -24,6 +24,8 @@ class Step:
     """The arguments and the script of a shell; None for any other program."""
     arguments: Sequence[str] = ()
     """Those of a program, without its name. They may hold a password, so they are never reported."""
+    wanted_program: str = ""
+    """The name of the program that it has last tried to become. If that has worked, it has a child."""
     status: Optional[int] = None
     """None while it runs, and negative after a signal."""
     errors: str = ""

@@ -17,7 +17,7 @@ from ..tracing import ptrace
 from .job import MAX_SCRIPT_BYTES
 from .steps import Step
 
-WRITE, WRITEV, DUP2, SETSID, DUP3 = 1, 20, 33, 112, 292
+WRITE, WRITEV, DUP2, EXECVE, SETSID, DUP3 = 1, 20, 33, 59, 112, 292
 STDOUT, STDERR = 1, 2
 FIRST_SAVED_DESCRIPTOR = 10
 """A shell keeps a descriptor here or above while a command has another in its place."""
@@ -220,6 +220,8 @@ def _at_call(process: _Process, thread: int) -> None:
     number, descriptor, second, third = call[:4]
     if number in (DUP2, DUP3) and second == STDERR and process.steps[-1].is_shell:
         process.redirections += 1 if descriptor < FIRST_SAVED_DESCRIPTOR else -1
+    elif number == EXECVE:
+        process.steps[-1].wanted_program = _path_at(thread, address=descriptor).rpartition("/")[2]
     elif number == SETSID:
         process.is_daemon = True
     elif number in (WRITE, WRITEV) and third:
@@ -259,6 +261,12 @@ def _written(thread: int, call: tuple[int, ...]) -> str:
             pieces = list(struct.iter_unpack("QQ", os.pread(file.fileno(), 16 * min(count, 16), address)))
         data = b"".join(os.pread(file.fileno(), min(size, MAX_TEXT), start) for start, size in pieces if size)
         return data.decode(errors="replace")
+    return ""
+
+
+def _path_at(thread: int, address: int) -> str:
+    with contextlib.suppress(OSError, OverflowError), Path(f"/proc/{thread}/mem").open("rb", 0) as file:
+        return os.pread(file.fileno(), MAX_TEXT, address).partition(b"\0")[0].decode(errors="replace")
     return ""
 
 

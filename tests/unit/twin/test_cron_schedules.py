@@ -3,6 +3,7 @@
 """What a schedule of cron means."""
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.jobs.gaps import table_gap_s
 from ansible_collections.foundation.testbed.plugins.module_utils.jobs.schedules import (
     flaw_of,
     longest_gap_s,
@@ -64,3 +65,11 @@ def test_a_schedule_may_never_fire_or_not_as_it_is_meant(schedule, is_ever_due, 
 def test_a_field_that_can_be_read_selects_something(field, place):
     schedule = read_schedule(" ".join([*"*" * place, field, *"*" * (4 - place)]))
     assert schedule is None or all(one.values for one in schedule)
+
+
+@pytest.mark.parametrize(
+    ("second_line", "days"),
+    [("0 0 15 * * root renew", 17), ("0 0 15 * * root backup", 31), ("#0 0 15 * * root renew", 31)],
+)
+def test_the_lines_of_a_table_with_one_command_share_their_gap(second_line, days):
+    assert table_gap_s(["@monthly root renew", second_line], 1) == days * 86400
