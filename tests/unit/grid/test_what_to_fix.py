@@ -95,8 +95,8 @@ def test_cells_with_one_cause_are_one_finding_whose_remedy_is_offered_once_it_ha
     ("oom_cause", "has_crash_passed_since", "oom_runs"),
     [
         ("nginx not restarted", False, 1),
-        ("nginx not restarted", True, 3),
-        ("other", False, 3),
+        ("nginx not restarted", True, 2),
+        ("other", False, 2),
         ("", False, 3),
     ],
 )
@@ -113,7 +113,7 @@ def test_only_the_first_cell_of_a_named_cause_is_repeated_unless_its_repeat_pass
     grid = Simulation(space_of(only=["nginx", "crashed", "OOM kill"]), changed=changed, labs=1)
     assert len(grid.runs("memory")) == oom_runs
     assert grid.cell("web/nginx", "OOM kill").has_failed
-    assert any(finding.rate.failed == 2 for finding in grid.summary.findings)
+    assert any(finding.is_confirmed for finding in grid.summary.findings)
 
 
 @pytest.mark.parametrize("topic", [Topic.NOT_RESTARTED, Topic.NOT_ENABLED, Topic.DEPENDENT])
@@ -135,6 +135,20 @@ def test_a_recorded_setting_does_not_confirm_another_failure_of_the_same_run(mon
 
     grid = Simulation(space_of(only=["nginx", "crashed"]), changed=changed, labs=1)
     assert [job.about.trial.purpose for job in grid.runs("crashed")] == ["cell", "recheck", "recheck"]
+
+
+@pytest.mark.parametrize(("later_cause", "repeats"), [(NO_RESTART.cause, 1), ("a full disk", 2), ("", 2)])
+def test_one_repeat_confirms_a_failure_only_if_it_has_the_same_named_cause(later_cause, repeats):
+    def changed(said, job):
+        if job.remedies or job.about.trial.purpose == "measure" or "nginx" not in said:
+            return {}
+        cause = later_cause if job.about.trial.purpose == "recheck" else NO_RESTART.cause
+        return STAYS_DOWN | {"diagnoses": {"not restarted": NO_RESTART.model_copy(update={"cause": cause})}}
+
+    grid = Simulation(space_of(only=["nginx", "crashed"]), changed=changed, labs=1)
+    assert [job.about.trial.purpose for job in grid.runs("crashed")] == ["cell", *["recheck"] * repeats]
+    assert grid.cell("web/nginx", "crashed").state == CellState.FAILED
+    assert grid.summary.findings[0].is_confirmed
 
 
 def test_a_fix_is_tried_while_a_long_cell_still_runs():
@@ -224,7 +238,7 @@ def test_no_remedy_is_tried_without_a_copy_or_after_an_interrupt():
     alone = grid_with(labs=1)
     assert (alone.remedied_runs, offered_files(alone)) == ([], [])
     assert "needs a copy" in alone.text
-    interrupted = grid_with(stop_after=len(alone.jobs) + 1, number=2)
+    interrupted = grid_with(stop_after=len(alone.jobs), number=2)
     assert not interrupted.summary.findings[0].fix.has_passed
     assert "--resume" in interrupted.text
 

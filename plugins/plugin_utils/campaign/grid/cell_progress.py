@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import zlib
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -31,7 +32,8 @@ class CellProgress:
     """The episodes of one cell: those that were `judged`, and those that were `inconclusive`.
 
     Cells follow each other without a reset, so a first failure may be due to an earlier cell. It is repeated
-    from a reset until it has failed twice, or has passed. That is not needed if recorded settings explain it.
+    from a reset until it has failed twice, or has passed. That is not needed if recorded settings explain it,
+    and once is enough if the facts name the same cause again.
     """
 
     space: Space
@@ -101,7 +103,11 @@ class CellProgress:
         if not self.failed:
             is_in_doubt = self.suspect or self._unclear
             return CellState.PASSED if self.judged and not is_in_doubt else CellState.INCONCLUSIVE
-        is_certain = self.fresh_failures >= CONFIRMING_FAILURES or any(map(_is_due_to_settings, self.failed))
+        is_certain = (
+            self.fresh_failures >= CONFIRMING_FAILURES
+            or any(map(_is_due_to_settings, self.failed))
+            or all(has_recurred_after_reset(self.failed, kind) for kind in self.failed[0].outcome.failures)
+        )
         return CellState.FAILED if is_certain else CellState.FAILED_ONCE
 
     @property
@@ -138,6 +144,18 @@ class CellProgress:
         if not self.failed and (self.suspect or self._unclear or not self.judged):
             return self.suspect or self._unclear or next(iter(self.inconclusive), None)
         return max(reversed(self.failed or self.judged), key=severity)
+
+
+def named_cause(run: Episode, kind: str) -> str:
+    """Return the cause of a failure; empty if the facts name none."""
+    diagnosis = run.outcome.explanations.diagnoses.get(kind)
+    return diagnosis.finding_cause if diagnosis else ""
+
+
+def has_recurred_after_reset(failed: Sequence[Episode], kind: str) -> bool:
+    """Return whether the cause of a first failure has come back after a reset, so no earlier cell has it."""
+    cause = named_cause(failed[0], kind)
+    return bool(cause) and any(not run.follows and named_cause(run, kind) == cause for run in failed[1:])
 
 
 def _is_due_to_settings(episode: Episode) -> bool:

@@ -17,7 +17,7 @@ from ....strategy.outcome import Description
 from ....strategy.space import Space
 from ....strategy.stages.stage import Slot
 from ....strategy.trial import Episode
-from ..cell_progress import severity
+from ..cell_progress import has_recurred_after_reset, named_cause, severity
 from ..cells import CellKey, key_of
 
 
@@ -38,6 +38,8 @@ class CellFinding(NamedTuple):
     """The episodes since the last reset, up to the one that shows it."""
     measured: Episode | None = None
     """The episode with the longest outage, if the finding is an outage."""
+    has_recurred: bool = False
+    """Whether the cause of its first failure has come back after a reset."""
 
     @property
     def description(self) -> Description:
@@ -51,7 +53,8 @@ class CellFinding(NamedTuple):
     @property
     def is_confirmed(self) -> bool:
         """Whether a recorded setting explains it, or it has failed too often for an accident."""
-        return self.fresh.failed >= CONFIRMING_FAILURES or self.episode.outcome.is_due_to_setting(self.kind)
+        is_no_accident = self.has_recurred or self.fresh.failed >= CONFIRMING_FAILURES
+        return is_no_accident or self.episode.outcome.is_due_to_setting(self.kind)
 
 
 class CellFindings:
@@ -98,13 +101,13 @@ class CellFindings:
         That is so if the facts name each cause, and a cell that has failed earlier for that cause is
         confirmed or still `is_open`. A run with an outage or two holders is always repeated, to measure it.
         """
-        causes = {_named_cause(run, kind) for run in failed for kind in run.outcome.failures}
+        causes = {named_cause(run, kind) for run in failed for kind in run.outcome.failures}
         if not causes or "" in causes or any(map(_has_cost, failed)):
             return False
         earlier = (found for found in self.findings if found.first.number < failed[0].number)
         of_cells = (found for found in earlier if found.first.trial.purpose != "measure")
         standing = (found for found in of_cells if found.is_confirmed or is_open(found.first.plan))
-        return causes <= {_named_cause(found.episode, found.kind) for found in standing}
+        return causes <= {named_cause(found.episode, found.kind) for found in standing}
 
     def _of_cell(self, runs: list[Episode]) -> Iterator[CellFinding]:
         for kind in dict.fromkeys(kind for run in runs for kind in run.outcome.failures):
@@ -133,14 +136,8 @@ class CellFindings:
         chained = 1 if self._is_fresh(episode, kind) else self._chained[episode.number]
         finding = CellFinding(
             kind, episode, failed[0], len(failed), fresh, needs_faults=True, chained=chained
-        )
+        )._replace(has_recurred=has_recurred_after_reset(failed, kind))
         return finding._replace(measured=max(failed, key=severity)) if kind == OUTAGE else finding
-
-
-def _named_cause(run: Episode, kind: str) -> str:
-    """Return the cause of a failure; empty if the facts name none."""
-    diagnosis = run.outcome.explanations.diagnoses.get(kind)
-    return diagnosis.finding_cause if diagnosis else ""
 
 
 def _has_cost(run: Episode) -> bool:
