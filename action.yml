@@ -15,6 +15,9 @@ inputs:
   artifact:
     description: The name of the artifact with `runs/` and `findings/`, without any log file; empty for none.
     default: testbed
+  cache-key:
+    description: A secret of at least 32 characters. With it, `testbed diff` keeps its base in the cache, encrypted.
+    default: ""
 runs:
   using: composite
   steps:
@@ -30,6 +33,13 @@ runs:
       env:
         PYTHON: ${{ steps.python.outputs.python-path }}
         TESTBED_INPUTS: ${{ toJSON(inputs) }}
+    - id: base
+      name: Fetch the base of a diff
+      if: inputs.cache-key != ''
+      uses: actions/cache/restore@v5
+      with:
+        path: ${{ runner.temp }}/testbed-base
+        key: testbed-base-${{ github.job }}-${{ github.event.pull_request.base.sha || github.event.before || github.sha }}
     - name: Create the lab, and run the commands
       shell: bash
       run: exec /usr/bin/python3 "$GITHUB_ACTION_PATH/bin/github_action.py" test
@@ -41,6 +51,12 @@ runs:
       run: exec /usr/bin/python3 "$GITHUB_ACTION_PATH/bin/github_action.py" remove
       env:
         TESTBED_INPUTS: ${{ toJSON(inputs) }}
+    - name: Keep the base, also after a diff that has failed
+      if: ${{ !cancelled() && steps.base.outcome == 'success' && steps.base.outputs.cache-hit != 'true' }}
+      uses: actions/cache/save@v5
+      with:
+        path: ${{ runner.temp }}/testbed-base
+        key: ${{ steps.base.outputs.cache-primary-key }}
     - name: Keep the reports
       if: always() && steps.install.outcome == 'success' && inputs.artifact != ''
       uses: actions/upload-artifact@v6

@@ -14,15 +14,23 @@ import signal
 import subprocess
 import sys
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from pathlib import Path
+from typing import Any
 
 ROOT = Path(__file__).resolve().parents[1]
 PROGRAMS = ROOT / ".venv/bin"
-KEYS = ("artifact", "inventory", "run", "working-directory")
+KEYS = ("artifact", "cache-key", "inventory", "run", "working-directory")
 # Docker's firewall drops the packets between nodes. A search adds labs, so the rule is for all of them.
 RULE = ("FORWARD", "-i", "tb-+", "-o", "tb-+", "-j", "ACCEPT")
+CLUSTERS = "inventories/*/cluster.yml"
 OF_THE_USER = ("HOME", "LOGNAME", "USER")
+FOR_A_FORK = ("CI", "LANG", "GITHUB_EVENT_NAME", "GITHUB_STEP_SUMMARY", "ANSIBLE_CONFIG")
+"""The only variables of the job that the code of a fork gets."""
+LIST_MODULES = (
+    "from ansible_collections.foundation.testbed.plugins.module_utils.containers import kernel_modules\n"
+    "print(*kernel_modules.missing_here())"
+)
 BAD_INPUT, INTERRUPTED = 12, 130
 
 
@@ -33,6 +41,33 @@ class Inputs:
     commands: list[list[str]]
     inventory: str
     project: Path
+    cache_key: str = field(default="", repr=False)
+    revision: str = ""
+    """What `testbed diff` compares with, unless its command says that."""
+    is_of_fork: bool = False
+
+    @property
+    def needs_own_lab(self) -> bool:
+        """Whether any command uses the project's lab. A diff has its own."""
+        return any(command[:2] != ["testbed", "diff"] for command in self.commands)
+
+
+def with_event(inputs: Inputs, name: str, event: Mapping[str, Any]) -> Inputs:
+    """Return the inputs for the event that has started the job; raises ValueError for an unsafe one.
+
+    A repository's inventory plugins and vault scripts run as root, outside the twin's seal.
+    """
+    if name == "pull_request_target":
+        raise ValueError("on: given pull_request_target, whose job has your secrets; allowed: pull_request")
+    if request := event.get("pull_request"):
+        head, base = ((request[end].get("repo") or {}).get("full_name") for end in ("head", "base"))
+        if head != base and inputs.cache_key:
+            raise ValueError("with.cache-key: given for a fork; allowed: no secret in the job of a fork")
+        return replace(inputs, revision=request["base"]["sha"], is_of_fork=head != base)
+    # The first push of a branch has only zeros there, and is compared with the main branch.
+    before = event.get("before", "") if name == "push" else event.get("merge_group", {}).get("base_sha", "")
+    is_reachable = before.strip("0") and not event.get("forced")
+    return replace(inputs, revision=before) if is_reachable else inputs
 
 
 def parse_commands(text: str) -> list[list[str]]:
@@ -63,11 +98,7 @@ def parse_inputs(given: Mapping[str, str]) -> Inputs:
         given["inventory"],
     )
     project = Path(folder).resolve()
-    if not (
-        folder.isprintable()
-        and project.is_dir()
-        and (inventory or any(project.glob("inventories/*/cluster.yml")))
-    ):
+    if not (folder.isprintable() and project.is_dir() and (inventory or any(project.glob(CLUSTERS)))):
         raise ValueError(
             f"working-directory: given {folder!r}; allowed: a folder with inventories/NAME/cluster.yml, "
             "after actions/checkout"
@@ -76,7 +107,7 @@ def parse_inputs(given: Mapping[str, str]) -> Inputs:
         raise ValueError(
             f'artifact: given {given["artifact"]!r}; allowed: one line without " : < > | * ? \\ /'
         )
-    return Inputs(commands, inventory, project)
+    return Inputs(commands, inventory, project, given.get("cache-key", ""))
 
 
 def as_root(inputs: Inputs, *command: str) -> list[str]:
@@ -86,6 +117,12 @@ def as_root(inputs: Inputs, *command: str) -> list[str]:
         "DOCKER_CONFIG": os.environ.get("DOCKER_CONFIG", str(Path.home() / ".docker")),
         **({"TESTBED_INVENTORY": inputs.inventory} if inputs.inventory else {}),
     }
+    if inputs.revision:
+        variables["TESTBED_REVISION"] = inputs.revision
+    if inputs.cache_key:
+        variables["TESTBED_CACHE"] = str(Path(os.environ["RUNNER_TEMP"], "testbed-base"))
+    if inputs.is_of_fork:
+        del variables["DOCKER_CONFIG"]
     # sudo-rs ignores --preserve-env without names.
     names = ",".join(name for name in os.environ if name.isidentifier() and name not in OF_THE_USER)
     sudo = ["sudo", "--non-interactive", f"--preserve-env={names}", "--set-home"] if os.geteuid() else []
@@ -124,7 +161,15 @@ def test(inputs: Inputs) -> None:
     """Create the lab, and run the commands until one fails."""
     if "-P FORWARD DROP" in forward_rules(inputs):
         run(inputs, "iptables", "-I", *RULE)
-    for command in (["testbed", "up"], *inputs.commands):
+    if any("runs_containers" in file.read_text("utf-8") for file in inputs.project.glob(CLUSTERS)):
+        listing = subprocess.run(
+            [PROGRAMS / "python", "-c", LIST_MODULES], stdout=subprocess.PIPE, check=True
+        )
+        if modules := listing.stdout.decode().split():
+            run(inputs, "modprobe", "--all", *modules)
+    if inputs.needs_own_lab:
+        run(inputs, "testbed", "up")
+    for command in inputs.commands:
         run(inputs, *command)
 
 
@@ -153,11 +198,24 @@ def plain_output() -> Iterator[None]:
 @plain_output()
 def main(step: str) -> int:
     """Take a step, and return its exit status."""
+    workflow = os.environ.get("GITHUB_WORKFLOW_REF", "workflow").partition("@")[0]
     try:
-        inputs = parse_inputs(json.loads(os.environ["TESTBED_INPUTS"]))
+        inputs = parse_inputs(json.loads(os.environ.pop("TESTBED_INPUTS")))
     except ValueError as error:
-        print(f"{os.environ.get('GITHUB_WORKFLOW_REF', 'workflow').partition('@')[0]}: with.{error}")
+        print(f"{workflow}: with.{error}")
         return BAD_INPUT
+    event_file = os.environ.get("GITHUB_EVENT_PATH")
+    event = json.loads(Path(event_file).read_bytes()) if event_file else {}
+    try:
+        inputs = with_event(inputs, os.environ.get("GITHUB_EVENT_NAME", ""), event)
+    except ValueError as error:
+        print(f"{workflow}: {error}")
+        return BAD_INPUT
+    if inputs.cache_key:  # in the environment, as any user can read the arguments of a command
+        os.environ["TESTBED_CACHE_KEY"] = inputs.cache_key
+    if inputs.is_of_fork and step != "install":
+        for name in set(os.environ) - {"PATH", *OF_THE_USER, *FOR_A_FORK}:
+            del os.environ[name]
     try:
         {"install": install, "test": test, "remove": remove}[step](inputs)
     except subprocess.CalledProcessError as error:

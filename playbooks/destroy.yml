@@ -8,6 +8,15 @@
       foundation.testbed.twin_kept:
         state: saved
 
+- name: Remove what a diff has kept
+  hosts: "{{ 'localhost' if 'testbed_twin' in groups else [] }}"
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Remove the base, and the labs of a diff that was killed
+      foundation.testbed.diff_step:
+        step: "{{ 'tidy' if testbed_keep | default(false) | bool else 'forget' }}"
+
 - name: Release the bare-metal hosts
   ansible.builtin.import_playbook: release.yml
 

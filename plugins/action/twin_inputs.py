@@ -11,7 +11,9 @@ from ansible.utils.display import Display
 from ..module_utils.lab.image import TOOLS, require_tools
 from ..module_utils.lab.site_network import TWIN_TOOLS
 from ..plugin_utils.ansible_adapter.twin_action import TwinAction
+from ..plugin_utils.twin import handover
 from ..plugin_utils.twin.inputs import differences
+from ..plugin_utils.twin.secrets import site_secrets
 from ..plugin_utils.twin.way_out import try_open_hosts
 from ..plugin_utils.users_ansible.installation import find_ansible
 
@@ -26,6 +28,8 @@ class ActionModule(TwinAction):
         twin = self.lab.site.twin
         ansible = find_ansible(self.lab.folder, twin.ansible_playbook)
         inputs = self.read_inputs(ansible)
+        if diff := handover.own_folder():
+            handover.share_secrets(diff.parent, site_secrets(self.lab, inputs))
         for sentence in differences(self.lab, inputs.inventory):
             Display().display(sentence)
         if twin.uploads:

@@ -22,7 +22,7 @@ from ..plugin_utils.ansible_adapter.twin_action import TwinAction
 from ..plugin_utils.inputs.exit_status import ExitStatus, failed_task
 from ..plugin_utils.records.origins import write_origins
 from ..plugin_utils.records.stood_in import read_stood_in, stood_in_lines
-from ..plugin_utils.twin import unfinished, wear
+from ..plugin_utils.twin import handover, unfinished, wear
 from ..plugin_utils.twin.authorities import LOCAL_FOLDER
 from ..plugin_utils.twin.call_watch import store_calls, watching_calls
 from ..plugin_utils.twin.deployed_state import PLAYBOOK_TIME
@@ -93,6 +93,8 @@ class ActionModule(TwinAction):
             ):
                 result = self._deploy(deployment, output, earlier)
             undone = unfinished.after_try(earlier, result, self.lab.checksum)
+            if diff := handover.own_folder():
+                handover.hand_over(diff, handover.Played.of(result.status, result.tasks, output.last_lines))
             unfinished.remember(self.paths.home, undone)
             for line in settings_without_effect(self.paths, deployment.lab_addresses):
                 show(line)

@@ -21,8 +21,9 @@ from ..plugin_utils.ansible_adapter.connections import connected
 from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
 from ..plugin_utils.ansible_adapter.main_process import interrupted
 from ..plugin_utils.ansible_adapter.power_client import power_client
-from ..plugin_utils.ansible_adapter.site_values import hide_secrets, provide_values
+from ..plugin_utils.ansible_adapter.site_values import provide_values
 from ..plugin_utils.ansible_adapter.twin_action import TwinAction
+from ..plugin_utils.ansible_adapter.twin_check import check_deployment
 from ..plugin_utils.ansible_adapter.twin_restorer import limits_of, restorer_of
 from ..plugin_utils.ansible_adapter.twin_start import reason_to_return, return_to_good_state
 from ..plugin_utils.engine.admission import Admission, refuse_living
@@ -30,19 +31,15 @@ from ..plugin_utils.engine.hosts import Hosts
 from ..plugin_utils.inputs.exit_status import ExitStatus, failed_task
 from ..plugin_utils.inputs.printable import printable
 from ..plugin_utils.inputs.validation import InputError
-from ..plugin_utils.records.origins import read_origins
 from ..plugin_utils.twin import unfinished, wear
 from ..plugin_utils.twin.deployed_state import DeployedState
 from ..plugin_utils.twin.deployed_units import DeployedUnits
-from ..plugin_utils.twin.deployment_check import DeploymentCheck, units_record
 from ..plugin_utils.twin.failed_units import failure_lines
 from ..plugin_utils.twin.failure import FAILURE_FILE
 from ..plugin_utils.twin.kept import MAX_NAMED, some
-from ..plugin_utils.twin.refused_calls import recording_refusals, refused_calls
-from ..plugin_utils.twin.restoring import HEALTH_S, NOT_HEALTHY, UNFINISHED, Restorer
+from ..plugin_utils.twin.restoring import NOT_HEALTHY, UNFINISHED, Restorer
 from ..plugin_utils.twin.running import ask_all
 from ..plugin_utils.twin.standing_in import standing_in_of
-from ..plugin_utils.twin.unit_logs import ask_hosts
 
 NOT_DEPLOYED = "The last deployment has not finished. Run `testbed up`."
 
@@ -155,32 +152,13 @@ class ActionModule(TwinAction):
         """Record the units that the playbooks have left, unless the site does not serve."""
         if self._is_repair and restorer.is_current():  # the repair waits for the site itself
             return {"changed": False}
-        hide_secrets(self.variables)
-        check = DeploymentCheck(restorer, interrupted, Display().display)
-        origins = read_origins(self.paths.home)
-        earlier = DeployedUnits.read(self.paths.home)
-        retired = [one for one in (*earlier.failed, *earlier.retired) if one.is_retired(origins)]
-        with recording_refusals(self.paths, self.lab.site):
-            check.retry([one for one in earlier.failed if one not in retired])
-            problems = check.await_service()
-            surveys, failed = check.settled_units(0.0 if problems else HEALTH_S)
-        unwanted = {(one.host, one.unit) for one in retired}
-        failed = [(host, unit) for host, unit in failed if (host, unit.name) not in unwanted]
-        hostvars = self.variables["hostvars"]
-        addresses = {name: str(hostvars[name]["testbed_lab_address"]) for name in restorer.names}
-        reports = ask_hosts(self.paths, addresses, [host for host, _unit in failed], time.monotonic())
-        inside = {word.lower() for line in self.lab.site.host_lines() for word in line.split()}
-        inside.update(restorer.floating_addresses)
-        failures = check.explain(surveys, failed, origins, reports, inside, refused_calls(self.paths))
+        problems, failures = check_deployment(self, restorer)
         for line in failure_lines(failures):
             Display().display(line, screen_only=True)
         if problems:
             return self._not_serving(
                 [*problems, *(failure.diagnosis.why[0] for failure in failures[:MAX_NAMED])]
             )
-        if interrupted():
-            raise LabError("The deployment was interrupted.")
-        units_record(self.lab.checksum, surveys, failures, retired).write(self.paths.home)
         return {"changed": False}
 
     def _not_serving(self, lines: list[str]) -> dict[str, Any]:

@@ -42,11 +42,11 @@ from ..plugin_utils.inputs.printable import Terminal
 INTERRUPTED = 99
 # Seconds for Ansible to end by itself after a stop; it may wait for a worker, or for its output.
 EXIT_S = 2.0
-CAMPAIGNS = ("grid", "search", "regress")
+CAMPAIGNS = ("grid", "search", "regress", "diff")
 PREFIX = "foundation.testbed."
 SIGNALS = (signal.SIGINT, signal.SIGTERM)
 # Ansible looks for a task's result a thousand times a second, which takes CPU time from the nodes.
-LONG_TASKS = ("carry_out", "suite", "pipeline", *CAMPAIGNS)
+LONG_TASKS = ("carry_out", "suite", "pipeline", "diff_step", "twin_playbooks", *CAMPAIGNS)
 LONG_TASK_POLL_S = 0.03
 # Phase of the run once a task with this module has started; the engine names the phases itself.
 BEGINS = {"compile": "before", "suite": "suite", "pipeline": "pipeline"} | dict.fromkeys(

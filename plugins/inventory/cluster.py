@@ -412,10 +412,9 @@ def as_deployed(cluster, systems, lab):
     compared = compare_systems(
         systems, members, cluster.node_groups(), DeployedUnits.read(lab.last_deployment)
     )
-    # Only a grid has a cell in which it reports a failed unit.
-    amended = {
-        name: each.amended(without_failed="grid" in playbook_names()) for name, each in compared.items()
-    }
+    # Only a grid and a diff report a failed unit, so only they may go on without it.
+    without_failed = any(name == "grid" or name.startswith("diff_") for name in playbook_names())
+    amended = {name: each.amended(without_failed) for name, each in compared.items()}
     AMENDED.update(
         {short_name(name): each for name, each in amended.items() if each.tiers != systems[name].tiers}
     )

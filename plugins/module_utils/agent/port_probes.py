@@ -113,7 +113,7 @@ def _details(protocol: str, address: str, port: int, uses_tls: bool, names: Sequ
     if protocol == "http":
         pages = [page for name in ("", *names) if (page := _page(address, port, uses_tls, name))]
         for page in pages:
-            if uses_tls and page["name"] and _has_valid_certificate(address, port, page["name"]):
+            if uses_tls and page["name"] and has_valid_certificate(address, port, page["name"]):
                 page["has_valid_certificate"] = True
         return {"pages": pages}
     if protocol != "redis":
@@ -129,7 +129,8 @@ def connect(address: str, port: int, uses_tls: bool, timeout_s: float, name: str
     return any_certificate().wrap_socket(plain, server_hostname=name or None) if uses_tls else plain
 
 
-def _has_valid_certificate(address: str, port: int, name: str) -> bool:
+def has_valid_certificate(address: str, port: int, name: str) -> bool:
+    """Return whether this host trusts a server under some name."""
     try:
         with socket.create_connection((address, port), HANDSHAKE_S) as plain:
             valid_certificate().wrap_socket(plain, server_hostname=name).close()

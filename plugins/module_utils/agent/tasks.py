@@ -41,9 +41,11 @@ from .enrolment import NotEnrolled, attached_with, require, require_own_host
 from .exits import record_exits
 from .fingerprint import fingerprint
 from .firewall_look import open_ports, redirected_ports
+from .host_contents import errors_about, host_contents, restart_outdated
 from .install import install
 from .job_tasks import job_gap, job_state, list_jobs, restart_unit, start_job, stop_job
 from .ledger import AFTER_LOAD, ASKED_AGAIN
+from .page_answers import ask_pages
 from .page_samples import sample_pages
 from .port_probes import probe_ports, served_names
 from .problems import TaskFailed
@@ -437,6 +439,7 @@ OF_A_TWIN = (
     sample_pages,
     served_names,
 )
+OF_A_DIFF = (host_contents, ask_pages, errors_about, restart_outdated)
 OF_A_REHEARSAL = (
     list_jobs, start_job, job_state, stop_job, find_certificates, replace_certificates, served_certificates,
     restart_unit, ask_server, job_gap, find_loops, end_sleeps,
@@ -450,6 +453,7 @@ TASKS: dict[str, Callable[..., Answer]] = {
     for task in (
         *OF_A_CAMPAIGN,
         *OF_A_TWIN,
+        *OF_A_DIFF,
         *OF_A_REHEARSAL,
         *OF_A_RUN,
         *AD_HOC,

@@ -28,14 +28,19 @@ def missing_modules(loadable: str, loaded: Collection[str]) -> list[str]:
     return [module for module in MODULES if module in names and module not in loaded]
 
 
-def shortfalls() -> list[Shortfall]:
-    """Return one shortfall for all missing modules. A machine without a list of its modules has none."""
+def missing_here() -> list[str]:
+    """Return the modules that this machine lacks; none if it has no list of its modules."""
     try:
         loadable = Path("/lib/modules", os.uname().release, "modules.dep").read_text(encoding="utf-8")
         loaded = [line.partition(" ")[0] for line in Path("/proc/modules").read_text("utf-8").splitlines()]
     except OSError:
         return []
-    if missing := missing_modules(loadable, loaded):
+    return missing_modules(loadable, loaded)
+
+
+def shortfalls() -> list[Shortfall]:
+    """Return one shortfall for all missing modules."""
+    if missing := missing_here():
         problem = "twin.runs_containers needs kernel modules that this machine has not loaded"
         return [Shortfall(problem, f"modprobe --all {' '.join(missing)}")]
     return []

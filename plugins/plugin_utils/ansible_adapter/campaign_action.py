@@ -140,7 +140,9 @@ class CampaignAction(ControllerAction):
         """Yield the labs for episodes like this one; a folder that stays empty is removed."""
         self._folder = folder
         SharedBoots(folder / RUNNING).forget()
-        open_lab = partial(opened_lab, self, self.variables, folder, scenario)
+        open_lab = partial(
+            opened_lab, self, self.variables, folder, scenario, begins_with_boot=self.BEGINS_WITH_BOOT
+        )
         has_containers = "container" in self.cluster.provider.values()
         share = beside_labs() if has_containers else contextlib.nullcontext()
         lock = campaign_lock(self.variables, self.live.say, self.interrupted)

@@ -53,7 +53,7 @@ from ..suites.suite import OVERHEAD_S, child_arguments
 from ..system.placed_commands import PlacedCommands
 from ..system.system_options import role_variables
 from ..system.systems import read_system
-from ..twin import wear
+from ..twin import handover, wear
 from ..twin.failure import FAILURE_FILE
 from . import main_process
 from .compiling import shared_state
@@ -89,13 +89,19 @@ def reset_steps(variables: Variables, cluster: ClusterView) -> list[ResetStep]:
 
 @contextlib.contextmanager
 def opened_lab(
-    action: Any, variables: Variables, folder: Path, scenario: ScenarioData, number: int, user: User
+    action: Any,
+    variables: Variables,
+    folder: Path,
+    scenario: ScenarioData,
+    number: int,
+    user: User,
+    begins_with_boot: bool = False,
 ) -> Iterator[Lab]:
     """Yield the lab of this number; call this in a process of its own. Raises LabUnusable."""
     log = folder / f"lab-{number}.log"
     parent = os.getppid()
     # Whatever an interrupt leaves of a deployment goes with a copy, or with the next reset of a twin.
-    may_interrupt = number > 1 or action.cluster.restores
+    may_interrupt = number > 1 or bool(variables.get("testbed_restores"))
     play = partial(_play, log, user.interrupted if may_interrupt else lambda: False)
     running = folder / RUNNING
     with contextlib.ExitStack() as stack:
@@ -133,12 +139,14 @@ def opened_lab(
             if not lab.is_copy:
                 restorer.confirm_companions(user.interrupted)
                 lab.on_use = partial(wear.note_campaign, original)
-                may_skip_reset = action.BEGINS_WITH_BOOT and can_boot_copies(original, cluster)
+                may_skip_reset = begins_with_boot and can_boot_copies(original, cluster)
                 if may_skip_reset and restorer.is_current():
                     lab.twin.is_just_deployed = wear.is_untouched(original, cluster.nodes)
         if cluster.terms:
             lab.guard = RecoveryGuard(cluster, hosts, user.interrupted)
         yield lab
+        if handover.own_folder():  # a diff removes its labs
+            return
         if number == 1 and lab.twin:
             if lab.restore_twin(lab.twin, lambda: main_process.interrupted() or os.getppid() != parent):
                 wear.note_deployed_state(original)

@@ -27,6 +27,7 @@ from ..users_ansible.secret_sources import (
     without_comments,
 )
 from .url_values import own_variable_files, own_vault_passwords
+lazy from ..twin import handover
 lazy from ..twin.inputs import stored
 lazy from ..twin.secrets import site_secrets
 
@@ -57,6 +58,8 @@ class ClusterSecrets:
             yield from container_secrets(system.containers) if system.containers else ()
         if self.twin and self.lab and self._stamp() and (inputs := stored(self.lab.secrets)):
             yield from site_secrets(self.twin, inputs)
+        if self.twin and (diff := handover.own_folder()):
+            yield from handover.shared_secrets(diff.parent)
 
     def _stamp(self) -> int:
         """Return when a twin has last read its inventory and unlocked its vault; 0 if it has not."""

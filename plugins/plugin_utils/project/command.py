@@ -20,7 +20,9 @@ SECTIONS = {
         cluster.up, cluster.status, cluster.ssh, cluster.heal, cluster.reset, cluster.lock, cluster.unlock,
         cluster.down, cluster.prune,
     ],
-    "Test a system": [testing.grid, testing.run, testing.search, testing.regress, testing.check],
+    "Test a system": [
+        testing.grid, testing.diff, testing.run, testing.search, testing.regress, testing.check,
+    ],
     "Read the results": [results.open_report, results.logs, results.report, results.merge],
 }  # fmt: skip
 EPILOG = f"""`testbed COMMAND --help` shows a command's options and examples.

@@ -273,6 +273,10 @@ class LoadAndPromises(HandWritten):
     """What [need not come back](map.md#full-recovery) after a fault, each with your reason: the ports, links
     and programs of a unit, such as `db/patroni`, or one port or program, such as `db/patroni:8008`.
     """
+    accepted_changes: Annotated[dict[str, Text], Field(max_length=MAX_DIFFERENCES)] = Field(default={})
+    """The differences that a change [is meant to make](diff.md#accept-a-difference), each with your reason.
+    An entry counts only in the change that adds it.
+    """
     accepted_reach: Text | None = None
     """Your reason why a grid may pass with a load that [stays in one tier](map.md#what-the-load-reaches)."""
     longest_outage: (

@@ -85,10 +85,10 @@ class DeploymentCheck:
                 others = {"unwanted": [], "systems": [], "values": {}, "agent": ""}
                 host.ask("start_site", {"wanted": units, "own_parts": host.settings.tiers, **others})
 
-    def await_service(self) -> list[str]:
+    def await_service(self, wait_s: float = HEALTH_AFTER_PLAYBOOKS_S) -> list[str]:
         """Wait until the load succeeds; returns the sentences on why it does not."""
         began_s = time.monotonic()
-        patience_s = HEALTH_AFTER_PLAYBOOKS_S + 2 * self.site.longest_outage_s
+        patience_s = wait_s + 2 * self.site.longest_outage_s
         has_said = False
         while problem := self.site.load_problem():
             waited_s = time.monotonic() - began_s

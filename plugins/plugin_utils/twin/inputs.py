@@ -19,7 +19,16 @@ from ..cluster.repository_checksum import MAX_READ_BYTES, source_files
 from ..cluster.twin_hosts import INPUTS, TwinLab
 from ..inputs.validation import InputError, Source
 from ..users_ansible.installation import UsersAnsible
-from ..users_ansible.vault import Ask, VaultPassword, Warn, split_vault_arguments, unlock, warn_at_terminal
+from ..users_ansible.vault import (
+    Ask,
+    VaultPassword,
+    Warn,
+    passwords_in_files,
+    split_vault_arguments,
+    unlock,
+    warn_at_terminal,
+)
+from . import handover
 from .absent_hosts import AbsentHosts
 from .authorities import listed_authorities
 from .inventory import SiteInventory, read_inventory
@@ -47,9 +56,15 @@ def read_inputs(lab: TwinLab, ansible: UsersAnsible, ask: Ask, warn: Warn = warn
         raise Source(lab.file).refused(problems)
     listed_authorities(lab)  # raises their mistakes before any host changes
     sources, _others = split_vault_arguments(twin.arguments, ansible.settings)
-    passwords = unlock(sources, ansible, ask, warn)
+    diff = handover.own_folder()
+    if diff:  # another revision may have its own password in a file
+        known = [*handover.shared_passwords(diff.parent), *passwords_in_files(sources, ansible)]
+        passwords = list(dict.fromkeys(known))
+    else:
+        passwords = unlock(sources, ansible, ask, warn)
     inventory = read_inventory(ansible, twin.inventories, passwords, twin.playbooks[0])
-    if problems := list(_contradictions(lab, inventory)):
+    # The lab of a diff has the hosts of both revisions.
+    if not diff and (problems := list(_contradictions(lab, inventory))):
         raise Source(lab.file).refused(problems)
     read_passwords = passwords_read_by(
         repository_texts(lab, inventory), twin.stand_ins.given_secrets is not None

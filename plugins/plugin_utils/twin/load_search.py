@@ -82,9 +82,9 @@ class LoadSearch:
         self._tier_of = tier_of = {host: " ".join(sorted(own)) for host, own in units.items() if own}
         tiers = {tier: [host for host in tier_of if tier_of[host] == tier] for tier in tier_of.values()}
         whole_names = [name for name in ordered if re.fullmatch(r"[a-z0-9.-]+", name)]
-        names = list(dict.fromkeys([*whole_names[:MAX_ORDERED_NAMES], *_served_names(hosts, idle)]))
+        names = list(dict.fromkeys([*whole_names[:MAX_ORDERED_NAMES], *served_names(hosts, idle)]))
         listening = entrances(idle, tiers, cluster.nodes)
-        outer = outer_entrances(listening, _redirects(hosts, idle, cluster.nodes))
+        outer = outer_entrances(listening, redirects_of(hosts, idle, cluster.nodes))
         probes = _probe(hosts, observer, list(dict.fromkeys([*listening, *outer])), names)
         self._stores = store_candidates(
             {place: probes[place] for place in listening if place in probes}, idle
@@ -147,7 +147,7 @@ class LoadSearch:
         return rank_of(candidate, loaded, self._tier_of)
 
 
-def _served_names(hosts: Hosts, site_map: SiteMap) -> list[str]:
+def served_names(hosts: Hosts, site_map: SiteMap) -> list[str]:
     """Return the names in the settings of all programs that listen; the probes show which are served."""
     programs: dict[str, set[str]] = {}
     for end in (listener.end for listener in site_map.listeners):
@@ -163,7 +163,7 @@ def _served_names(hosts: Hosts, site_map: SiteMap) -> list[str]:
     return list(dict.fromkeys(filter(None, names)))[:MAX_NAMES]
 
 
-def _redirects(
+def redirects_of(
     hosts: Hosts, site_map: SiteMap, addresses: Mapping[str, str]
 ) -> dict[str, list[tuple[int, int]]]:
     """Return the outer and the inner port of each redirect, by the fixed and floating addresses."""

@@ -79,12 +79,13 @@ def diversions(site: Site, inventory: SiteInventory, visible: Iterable[str]) -> 
     overrides = {}
     for name in visible:
         node = nodes.get(_target(name, inventory).lower())
-        if node and (node == name or _port(name, inventory) != _port(node, inventory)):
+        if node and (node == name or login_port(name, inventory) != login_port(node, inventory)):
             overrides[name] = {"ansible_ssh_host": OUTSIDE_ADDRESS}
     return overrides
 
 
-def _port(name: str, inventory: SiteInventory) -> str:
+def login_port(name: str, inventory: SiteInventory) -> str:
+    """Return the port at which the user's Ansible logs in to a host, as the inventory writes it."""
     variables = inventory.variables.get(name, {})
     return str(variables.get("ansible_ssh_port") or variables.get("ansible_port") or LOGIN_PORT)
 

@@ -46,6 +46,7 @@ from .read_watch import ReadWatch, watching_reads
 from .refusals import Refusal, advise
 from .seal import Seal, open_seal
 from .secret_stand_in import (
+    FailedLookup,
     advise_stand_in,
     lookups_behind,
     place_secret_hooks,
@@ -169,6 +170,7 @@ class Deployment:
             for task in failures
         ]
         behind = lookups_behind(failures, lookups)
+        self._note_obstacles(tasks, gate.refusals, lookups)
         return PlaybookResult(
             status, failed, gate.refusals, handlers, origins, behind, tasks, changes, gate.has_opened_hosts
         )
@@ -217,13 +219,19 @@ class Deployment:
         if self.standing_in:
             with contextlib.suppress(LabError):  # the list names the notified hosts in any case
                 self.standing_in.note_playbook(tasks)
+        self._note_obstacles(tasks, gate.refusals, lookups)
+        return status, tasks
+
+    def _note_obstacles(
+        self, tasks: Sequence[TaskResult], blocked: Sequence[Refusal], lookups: Sequence[FailedLookup]
+    ) -> None:
+        """Mark the tasks that may have failed only because their hosts are a twin's."""
         for task in tasks:
             if task.status in ("failed", "unreachable"):
                 # Only the host on which a task has run is certain. A message may name any other by chance.
                 task.obstacle = " ".join(self.absent.explain_task(task.delegates or [task.host], ""))
             if task.status == "failed" and not task.obstacle:
-                task.obstacle = self._obstacle(task, gate.refusals, lookups_behind([task], lookups))
-        return status, tasks
+                task.obstacle = self._obstacle(task, blocked, lookups_behind([task], lookups))
 
     def look_up(self, names: Sequence[str]) -> dict[str, str]:
         """Return those of some variables that the user's inventory has; raises InputError or LabError.

@@ -10,7 +10,7 @@ import os
 import re
 import signal
 import sys
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -113,6 +113,15 @@ def unlock(
     for source, failure in failures.items():
         warn(f"The vault id {source.label} has no password, so it is left out. {' '.join(failure.problems)}")
     return passwords
+
+
+def passwords_in_files(sources: Sequence[VaultSource], ansible: UsersAnsible) -> Iterator[VaultPassword]:
+    """Yield the passwords that need neither a prompt nor a script."""
+    for source in sources:
+        is_script = os.access(ansible.folder / _expand(source.place, ansible.environment), os.X_OK)
+        if source.place != PROMPT and not is_script:
+            with contextlib.suppress(InputError):
+                yield VaultPassword(source.label, _read_password(source, ansible))
 
 
 def _read_password(source: VaultSource, ansible: UsersAnsible) -> str:

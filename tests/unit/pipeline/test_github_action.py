@@ -106,3 +106,56 @@ def test_sudo_gets_the_names_of_the_jobs_variables_but_not_their_values(monkeypa
     monkeypatch.setattr(github_action.os, "environ", {"PATH": "/bin", "HOME": "/home/a", "WORD": "hunter2"})
     command = github_action.as_root(github_action.Inputs([], "", Path()), "true")
     assert "--preserve-env=PATH,WORD" in command and "hunter2" not in str(command)
+
+
+def pull_request(head):
+    return {
+        "pull_request": {
+            "head": {"repo": {"full_name": head}},
+            "base": {"repo": {"full_name": "a/b"}, "sha": "1f"},
+        }
+    }
+
+
+@pytest.fixture
+def on_event(step, monkeypatch):
+    """Runs a diff for an event; returns its status, and the environment of each command."""
+    monkeypatch.setattr(
+        github_action.os, "environ", {"PATH": "/usr/bin:/bin", "RUNNER_TEMP": "/t", "TOKEN": "hunter2"}
+    )
+    environments = []
+
+    def run(inputs, *command):
+        environments.append(f"{github_action.as_root(inputs, *command)} {github_action.os.environ}")
+
+    def take(name, event, **inputs):
+        Path("event.json").write_text(json.dumps(event))
+        github_action.os.environ |= {"GITHUB_EVENT_NAME": name, "GITHUB_EVENT_PATH": "event.json"}
+        return step("test", run="testbed diff", **inputs)[0], environments
+
+    monkeypatch.setattr(github_action, "run", run)
+    monkeypatch.setattr(github_action, "forward_rules", lambda _inputs: [])
+    return take
+
+
+@pytest.mark.parametrize(
+    ("name", "event", "revision"),
+    [
+        ("pull_request", pull_request("a/b"), "1f"),
+        ("push", {"before": "2e"}, "2e"),
+        ("push", {"before": "00"}, ""),
+    ],
+)
+def test_a_diff_gets_the_revision_of_its_event_and_no_lab_of_the_project(on_event, name, event, revision):
+    status, (only,) = on_event(name, event)
+    assert (status, f"TESTBED_REVISION={revision}" in only, "hunter2" in only) == (0, bool(revision), True)
+
+
+def test_the_code_of_a_fork_gets_no_variable_of_the_job(on_event):
+    status, (only,) = on_event("pull_request", pull_request("fork/b"))
+    assert (status, "hunter2" in only) == (0, False)
+
+
+@pytest.mark.parametrize(("name", "head"), [("pull_request_target", "a/b"), ("pull_request", "fork/b")])
+def test_a_job_that_has_secrets_for_a_strangers_code_is_refused(on_event, name, head):
+    assert on_event(name, pull_request(head), **{"cache-key": "secret"}) == (12, [])

@@ -70,6 +70,34 @@ def grid(only: Sequence[str], since: str | None, **given: Any) -> None:
 
 
 @subcommand(
+    "diff",
+    examples={
+        "Compare the working tree with the main branch": "testbed diff",
+        "Judge the last commit": "testbed diff HEAD~1",
+        "See what newer packages would do": "testbed diff --upgrade",
+    },
+)
+@click.argument("revision", metavar="[REV]", required=False, envvar="TESTBED_REVISION")
+@click.option("--upgrade", is_flag=True, help="First upgrade the packages of the base's hosts, under load.")
+@click.option(
+    "--cache",
+    type=click.Path(dir_okay=False, resolve_path=True),
+    envvar="TESTBED_CACHE",
+    help="Also keep the base in this file, encrypted with $TESTBED_CACHE_KEY.",
+)
+@with_inventory
+@as_playbook
+def diff(revision: str | None, cache: str | None, **given: Any) -> None:
+    """Find out whether a change is safe to deploy.
+
+    It deploys the working tree on a twin of its merge base with REV, and on fresh hosts, and compares the
+    site before and after. REV is the main branch by default. Your own twin stays as it is.
+    """
+    texts = {name: as_text(text) for name, text in (("revision", revision), ("cache", cache)) if text}
+    play("diff", **(given | texts))
+
+
+@subcommand(
     "run",
     examples={
         "Run scenarios/kv_killed.yml": "testbed run kv_killed",

@@ -84,11 +84,11 @@ class JobRun(JobState):
 
 def wanted_jobs(jobs: Iterable[Job], origins: Sequence[Origin]) -> list[Job]:
     """Return the jobs that can run, and those that the playbooks have meant to."""
-    return [job for job in jobs if not job.blocker or _is_meant_to_run(job, origins)]
+    return [job for job in jobs if not job.blocker or is_meant_to_run(job, origins)]
 
 
-def _is_meant_to_run(job: Job, origins: Sequence[Origin]) -> bool:
-    """A package may bring a timer that is off, and a playbook may switch one off, as on a standby."""
+def is_meant_to_run(job: Job, origins: Sequence[Origin]) -> bool:
+    """Return whether the playbooks want a job. They may switch a timer off, as on a standby."""
     own = [origin for origin in origins if origin.host == job.host]
     switches = [one.verb for one in own if one.verb in ("enabled", "disabled") and one.name == job.title]
     if switches:

@@ -1,0 +1,228 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The steps of `testbed diff` that work on a running lab."""
+
+from __future__ import annotations
+
+import contextlib
+import shutil
+import time
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from ansible.utils.display import Display
+
+from ...module_utils.fault_variant import REDEPLOYS
+from ...module_utils.lab.command import LabError
+from ..campaign.activity import RUNNING
+from ..campaign.episode import Lab
+from ..campaign.grid.column import GridCell, plan_of, variant_for
+from ..campaign.grid.columns.playbooks import Playbooks
+from ..campaign.grid.grid_run import URL_RATE
+from ..campaign.job import Job
+from ..campaign.twin_reset import TwinReset
+from ..cluster.read_files import ReadFiles
+from ..diff.comparing import compare
+from ..diff.difference import Grade
+from ..diff.launching import ChangeLauncher
+from ..diff.looking import Looker, names_and_paths
+from ..diff.records import Booted, Checked, Ready, Request, Tiers, UnderLoad
+from ..diff.sight import MissingProgram, Sight
+from ..engine.hosts import Hosts
+from ..engine.looking import Cartographer
+from ..engine.trying_load import loads_of
+from ..engine.user import User
+from ..packing.agent_archive import role_checksums
+from ..records.origins import read_origins
+from ..records.results import Results
+from ..records.run_options import RunOptions
+from ..records.site_map import SiteMap
+from ..site_map.companions import missing_programs
+from ..strategy.cell_id import ALL_HOSTS
+from ..strategy.drawable import build_space
+from ..strategy.episode_scenario import scenario_of
+from ..strategy.fault_plan import CellFault, FaultPlan
+from ..strategy.space import Space
+from ..strategy.subject import read_subject
+from ..twin import handover, unfinished, wear
+from ..twin.deployed_state import DeployedState
+from ..twin.inputs import stored
+from ..twin.logins import login_port
+from ..twin.playbooks import running_twin
+from ..twin.restoring import HEALTH_AFTER_PLAYBOOKS_S, LOOK_S
+from ..twin.standing_in import standing_in_of
+from ..twin.unaided_boot import LATE_START_S
+from ..users_ansible.playbooks import UsersPlaybooks
+from .campaign_lab import opened_lab
+from .connections import connected
+from .loaded_cluster import loaded_cluster
+from .main_process import interrupted
+from .site_values import hide_secrets, provide_values
+from .twin_action import TwinAction
+from .twin_check import check_deployment
+from .twin_restorer import restorer_of
+
+SETTLE_S = 6.0
+"""A difference counts only if it is still there after this time, as a server may be warming up."""
+
+
+class DiffSteps:
+    """Each step takes its `Request` from the diff, and hands its records over. They raise LabError."""
+
+    def __init__(self, action: TwinAction):
+        self._action = action
+        self.variables = action.variables
+        self.lab = action.lab
+        self.paths = action.paths
+        folder = handover.own_folder()
+        request = folder and handover.take(folder, Request)
+        if not (folder and request):
+            raise LabError("Only `testbed diff` can take this step.")
+        self._folder = folder
+        self._request = request
+        self.cluster = loaded_cluster().view(self.variables)
+        provide_values(self.variables)
+        hide_secrets(self.variables)
+
+    def check(self) -> bool:
+        """Look at a site that its playbooks have just deployed; returns whether it serves."""
+        with connected(self._action, self.variables, [*self.cluster.nodes, *self.cluster.observers]) as hosts:
+            wait_s = 0.0 if self._request.is_hopeless else HEALTH_AFTER_PLAYBOOKS_S
+            problems, failures = check_deployment(
+                self._action, restorer_of(self.variables, self.cluster, hosts), wait_s
+            )
+            sight = self._look(hosts, is_patient=not problems)
+            sight.missing_programs = [] if problems else self._missing_programs(hosts)
+        sight.failed_units = failures
+        sight.load_problem = problems[0].partition(": ")[2] if problems else ""
+        read_files = list(ReadFiles.read(self.paths.home).paths)
+        record = Checked(sight=sight, origins=read_origins(self.paths.home), read_files=read_files)
+        handover.hand_over(self._folder, record)
+        return not problems
+
+    def boot(self) -> None:
+        """Keep the deployed state, boot all hosts from it, and look at them without helping any."""
+        space = self._space()
+        scenario = scenario_of(FaultPlan(space.short_ms), 1, space)
+        with self._opened(scenario) as (lab, _twin):
+            self._record_deployment(lab.hosts)
+            restorer = restorer_of(self.variables, self.cluster, lab.hosts)
+            if problem := restorer.keep():
+                raise LabError(problem)
+            wear.note_deployed_state(self.paths)
+            unfinished.remember(self.paths.home, None)
+            restorer.confirm_companions(interrupted)
+            state = DeployedState.read(self.paths.home)
+            outcome, _records = lab.run(Job("boot", scenario, None, only_boots=True))
+            boot = outcome.site.boot
+            sight = self._look(lab.hosts, is_patient=bool(boot and not boot.missing)) if boot else Sight()
+        site_map = state.site_map if state and state.site_map else SiteMap()
+        tiers = Tiers(groups=list(restorer.groups), site_map=site_map, addresses=dict(self.cluster.nodes))
+        handover.hand_over(self._folder, Booted(boot=boot, problem=outcome.reason, sight=sight, tiers=tiers))
+
+    def deploy(self, runs_dir: Path) -> None:
+        """Bring up a base that has just booted, look at it, and deploy the next revision under load."""
+        space = self._space()
+        hit = CellFault(variant_for(REDEPLOYS, space), tuple(space.members))
+        scenario = scenario_of(plan_of(GridCell("playbook", ALL_HOSTS, Playbooks(), (hit,)), space), 1, space)
+        with self._opened(scenario) as (lab, twin):
+            twin.has_just_booted = True
+            twin.boots.ask_for_help(self._request.units_to_help)
+            if problems := twin.reset(space.system, {}):
+                raise LabError(f"The base does not come back from its disks: {problems[0]}")
+            twin.is_just_deployed = True
+            self._record_deployment(lab.hosts)  # a role that git ignores may have changed since
+            sight = self._look(lab.hosts, is_patient=True)
+            handover.hand_over(self._folder, Ready(sight=sight))
+            launcher = ChangeLauncher(
+                running_twin(self.lab, self.variables),
+                lab.hosts,
+                {name: host.services for name, host in sight.hosts.items()},
+                self._request,
+                Path(self.variables["ansible_inventory_sources"][0]),
+                self._folder,
+            )
+            # The change may move a port or end a unit. So the run must not wait for the map of the base.
+            lab.hosts = replace(lab.hosts, playbooks=UsersPlaybooks(lambda: launcher), deployed_map=SiteMap)
+            outcome, records = lab.run(Job("deploying", scenario, None, RunOptions(is_cell=True)))
+        has_results = (records / "results.json").exists()
+        tasks = [task for one in Results.read(records).playbooks for task in one.tasks] if has_results else []
+        shutil.move(records, runs_dir / records.name)
+        with contextlib.suppress(FileNotFoundError):
+            Display().display((self._folder / "deploying.log").read_text(encoding="utf-8", errors="replace"))
+        handover.hand_over(
+            self._folder, UnderLoad(outcome=outcome, tasks=tasks, limit_s=space.subject.longest_outage_s)
+        )
+
+    def _space(self) -> Space:
+        system = str(next(iter(self.cluster.workloads)))
+        return build_space(read_subject(system, self.cluster, None, URL_RATE), self.cluster, only_grid=True)
+
+    @contextlib.contextmanager
+    def _opened(self, scenario: dict[str, Any]) -> Iterator[tuple[Lab, TwinReset]]:
+        (self._folder / RUNNING).mkdir(exist_ok=True)
+        user = User(Display(), interrupted, quiet=True)
+        with opened_lab(self._action, self.variables, self._folder, scenario, 1, user) as lab:
+            if lab.twin is None:
+                raise LabError("This twin keeps no deployed state.")
+            yield lab, lab.twin
+
+    def _record_deployment(self, hosts: Hosts) -> None:
+        """Tell the hosts that they have the present revision, or the next run would deploy it again."""
+        checksums = role_checksums(self.cluster.workloads, loaded_cluster().systems)
+        for host in (hosts.by_name[name] for name in self.cluster.nodes):
+            own = {"roles": host.settings.roles(checksums), "options": {}, "node": None}
+            for state in ("started", "finished"):
+                host.ask("deployment", {**own, "state": state, "own_parts": host.settings.tiers})
+
+    def _look(self, hosts: Hosts, is_patient: bool) -> Sight:
+        """Return a sight, and if that has a problem and one `is_patient`, a later one."""
+        looker = self._looker(hosts)
+        base = self._request.base
+        sight = looker.look(base)
+        deadline_s = time.monotonic() + SETTLE_S
+        while is_patient and time.monotonic() < deadline_s and _has_problem(base, sight):
+            time.sleep(LOOK_S)
+            sight = looker.look([*base, sight])
+        return sight
+
+    def _looker(self, hosts: Hosts) -> Looker:
+        cluster = self.cluster
+        inputs = stored(self.paths.secrets)
+        names, paths = names_and_paths([load.request for load in loads_of(cluster) if load.request])
+        playing = {
+            name: address
+            for name, address in cluster.nodes.items()
+            if not inputs or name in inputs.inventory.hosts
+        }
+        return Looker(
+            hosts,
+            self.paths,
+            Cartographer.of_cluster(cluster, hosts),
+            next(iter(cluster.observers)),
+            playing,
+            list(dict.fromkeys(cluster.floating_addresses)),
+            read_origins(self.paths.home),
+            self.lab.site.twin.users or ["root"],
+            {name: login_port(name, inputs.inventory) if inputs else "22" for name in playing},
+            [*names, *standing_in_of(self.lab, self.paths, self.variables).ordered_names()],
+            [*paths, *self._request.paths],
+        )
+
+    def _missing_programs(self, hosts: Hosts) -> list[MissingProgram]:
+        """Return the programs that ran beside the main ones in the base, and do not come back."""
+        tiers = self._request.tiers
+        groups = [group for group in tiers.groups if set(group.nodes) <= set(self.cluster.nodes)]
+        cartographer = Cartographer.of_cluster(self.cluster, hosts)
+        deadline_s = time.monotonic() + LATE_START_S
+        while missing := list(missing_programs(tiers.site_map, cartographer.sockets(), groups)):
+            if time.monotonic() >= deadline_s:
+                break
+            time.sleep(LOOK_S)
+        return [MissingProgram(name=one.name, words=one.words, hosts=one.nodes) for one in missing]
+
+
+def _has_problem(base: Sequence[Sight], sight: Sight) -> bool:
+    return any(difference.grade == Grade.PROBLEM for difference in compare(base, sight))

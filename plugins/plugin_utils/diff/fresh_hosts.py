@@ -1,0 +1,89 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Deploy a change on fresh hosts, and boot them. A change may work only with what its base has left."""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from ..twin.handover import Played
+from ..users_ansible.outcome import TaskResult
+from .blame import Blame
+from .comparing import compare
+from .deploying import failed_playbooks
+from .difference import Difference, Grade
+from .findings import Findings, after_boot, explained
+from .records import Booted, Checked, KeptBase, Request
+from .revisions import Revisions
+from .side import Side, remove_lab
+
+STAGE = "on fresh hosts"
+
+
+@dataclass
+class FreshHosts:
+    """The work on the lab with new hosts. Without a `base`, it finds only what fails. Raises Interrupted."""
+
+    side: Side
+    revisions: Revisions
+    base: KeptBase | None
+    findings: Findings
+    is_base_new: bool
+    """Whether this command has deployed the base, which then needs no second try on fresh hosts."""
+    old_hosts_are_known: threading.Event
+    tasks: Sequence[TaskResult] = ()
+    read_files: Sequence[str] = ()
+
+    def run(self) -> None:
+        """Add the problems that only fresh hosts show to the findings."""
+        self.findings.doing["fresh hosts"] = "deploying the change"
+        self.revisions.write_change(self.side, self.side.tree, on_old_hosts=False)
+        differences = self._deploy(is_of_change=True)
+        remove_lab(self.side.lab)
+        self.findings.doing.pop("fresh hosts")
+        self.old_hosts_are_known.wait()
+        result = self.findings.result
+        new = [one for one in differences if one.grade != Grade.SHOWN and not result.knows(one)]
+        problems = [one for one in new if one.grade == Grade.PROBLEM and not one.reason_in(result.accepted)]
+        if problems and self.base and not self.is_base_new:  # a download or a package may have changed since
+            self.findings.doing["fresh hosts"] = "deploying the base"
+            self.revisions.write_base(self.side, self.side.tree)
+            of_base = {one.key for one in self._deploy(is_of_change=False) if one.grade == Grade.PROBLEM}
+            remove_lab(self.side.lab)
+            for problem in (one for one in problems if one.key in of_base):
+                problem.grade = Grade.NOT_CHECKED if problem.subject == "deployment" else Grade.OF_BASE
+                problem.title += ", as it now does with the base" * (problem.subject == "deployment")
+        self.findings.add(new, STAGE)
+
+    def _deploy(self, is_of_change: bool) -> list[Difference]:
+        """Deploy what the side's folder has, and return how it differs from the kept base."""
+        base = self.base
+        sights = [base.checked.sight] if base else []
+        request = Request(base=sights, paths=self.revisions.paths)
+        if base:
+            request.tiers = base.booted.tiers
+        with self.side.playing(
+            "diff_fresh", request=request, testbed_fills=self.revisions.has_open_lines
+        ) as step:
+            played = step.await_record(Played)
+            checked = step.await_record(Checked)
+            booted = step.await_record(Booted)
+        if played and is_of_change:
+            self.tasks = played.tasks
+            self.read_files = checked.read_files if checked else ()
+        if played and played.status:
+            return [failed_playbooks(played)]
+        if not (played and checked):
+            title = f"The fresh hosts were not looked at. {step.last_words}"
+            return [Difference(grade=Grade.UNDECIDED, subject="site", title=title)]
+        differences = compare(sights, checked.sight)
+        if not checked.sight.load_problem:
+            of_base = ([*sights, base.booted.sight], base.booted.boot) if base else ([], None)
+            differences += after_boot(*of_base, booted or Booted(problem=step.last_words))
+        origins = base.checked.origins if base else []
+        edited = self.revisions.edited
+        return explained(
+            differences, Blame(sights, origins, checked.sight, checked.origins, played.tasks, edited, True)
+        )
