@@ -127,9 +127,9 @@ class Looker:
         ssh = [*SiteNetwork(self.lab).inside, "timeout", str(LOGIN_S), "ssh", "-F", os.devnull]
         ssh += ["-i", str(self.lab.ssh / "id_ed25519"), "-p", self.ssh_ports[name], "-oIdentityAgent=none"]
         ssh += [f"-o{option}" for option in options]
-        silent = {"stdin": subprocess.DEVNULL, "stdout": subprocess.DEVNULL, "stderr": subprocess.DEVNULL}
+        silent: dict[str, Any] = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.DEVNULL)
         return {
-            user: subprocess.call([*ssh, "-l", user, self.addresses[name], "true"], **silent) == 0  # type: ignore[call-overload]
+            user: subprocess.call([*ssh, "-l", user, self.addresses[name], "true"], **silent) == 0
             for user in self.users
         }
 

@@ -132,7 +132,7 @@ def _entries(value: Any) -> dict[str, Any]:
 
 def _is_longer(limit: Any, before: Any) -> bool:
     if limit is None or before is None:
-        return limit != before
+        return limit is not before
     with contextlib.suppress(ValueError):
         return parse_duration(limit) > parse_duration(before)
     return True

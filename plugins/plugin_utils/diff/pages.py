@@ -14,7 +14,8 @@ from typing import NamedTuple
 from urllib.parse import urljoin, urlsplit
 
 from ...module_utils.agent.page_answers import Server
-from ..campaign.grid.rehearsals.certificates import names_in, parse_certificate
+from ..campaign.grid.rehearsals.certificates import parse_certificate
+from ..twin.stand_in_server.authority import names_in
 from .difference import Difference, Grade, some
 from .sight import MISSING_PATH, ServerSight, Sight
 

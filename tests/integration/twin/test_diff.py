@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`testbed diff` on the example site: each planted change is found with its task, and a harmless one passes."""
+"""`testbed diff` on the example site: a planted change is found with its task, and a harmless one passes."""
 
 from __future__ import annotations
 
@@ -115,9 +115,9 @@ def test_a_killed_diff_removes_its_labs(site):
     plant(site, "harmless")
     arguments = [sys.executable, "-m", command.__name__, "diff"]
     with subprocess.Popen(arguments, cwd=site, env=os.environ | python_path()) as process:
-        wait_until(lambda: all(lab.home.exists() for lab in labs_of(site)), 600, "the labs were not made")
+        wait_until(lambda: all(lab.home.exists() for lab in labs_of(site)), "both labs", 600)
         process.send_signal(signal.SIGKILL)
-    wait_until(lambda: not left_of(site), 120, "the labs were not removed")
+    wait_until(lambda: not left_of(site), "the removal of the labs", 120)
 
 
 class Packages(http.server.SimpleHTTPRequestHandler):
@@ -130,8 +130,8 @@ class Packages(http.server.SimpleHTTPRequestHandler):
 def publish(folder, version, key):
     """Publish a server that reads its port from a `key` of /etc/shop.conf."""
     files = {
-        "DEBIAN/control": f"Package: shop\nVersion: {version}\nArchitecture: all\nMaintainer: Test\nDescription: A shop\n",
-        "usr/bin/shop": f'#!/bin/sh -u\n. /etc/shop.conf\ncd /usr/share/doc && exec python3 -m http.server "${key}"\n',
+        "DEBIAN/control": f"Package: shop\nVersion: {version}\nArchitecture: all\nDescription: A shop\n",
+        "usr/bin/shop": f'#!/bin/sh -u\n. /etc/shop.conf\nexec python3 -m http.server -d /usr "${key}"\n',
         "DEBIAN/postinst": "#!/bin/sh\nsystemctl try-restart shop || true\n",
     }
     for name, text in files.items():
@@ -140,7 +140,8 @@ def publish(folder, version, key):
         (folder / "tree" / name).chmod(0o755)
     deb = folder / f"shop_{version}.deb"
     subprocess.run(["dpkg-deb", "--build", folder / "tree", deb], check=True)
-    about = f"Filename: {deb.name}\nSize: {deb.stat().st_size}\nSHA256: {hashlib.sha256(deb.read_bytes()).hexdigest()}\n"
+    digest = hashlib.sha256(deb.read_bytes()).hexdigest()
+    about = f"Filename: {deb.name}\nSize: {deb.stat().st_size}\nSHA256: {digest}\n"
     (folder / "Packages").write_text(files["DEBIAN/control"] + about)
 
 

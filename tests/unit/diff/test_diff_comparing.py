@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from xml.etree import ElementTree
 
 import pytest
@@ -209,7 +210,8 @@ def test_a_changed_balancer_is_crashed_and_its_backends_are_paused():
 
 
 def test_paths_and_words_come_from_settings_but_not_from_comments():
-    text = 'location /ws/ { # see\nProxyPass "/api" http://10.0.0.3:8000/v1\n# location /old\nlocation ~ ^/img/(.*) web1;'
+    text = 'location /ws/ { # see\nProxyPass "/api" http://10.0.0.3:8000/v1\n'
+    text += "# location /old\nlocation ~ ^/img/(.*) web1;"
     assert paths_in(text) == ["/ws/", "/api", "/img/"]
     assert words_in(text, ["web1", "web"]) == ["web1", "10.0.0.3", "8000"]
 
@@ -273,5 +275,5 @@ def test_a_hosts_text_stays_text():
     result = result_with(
         Difference(grade=Grade.PROBLEM, subject="path", name=hostile, title=hostile, log=hostile)
     )
-    assert "<script>" not in words.markdown(result) and "[a](b)" not in words.markdown(result)
+    assert not re.search(r"(?<!\\)(<script|\[a)", words.markdown(result))
     assert ElementTree.fromstring(words.junit_xml(result))[0].get("failures") == "2"

@@ -94,7 +94,8 @@ def diff(revision: str | None, cache: str | None, **given: Any) -> None:
     site before and after. REV is the main branch by default. Your own twin stays as it is.
     """
     texts = {name: as_text(text) for name, text in (("revision", revision), ("cache", cache)) if text}
-    play("diff", **(given | texts))
+    given.update(texts)
+    play("diff", **given)
 
 
 @subcommand(
