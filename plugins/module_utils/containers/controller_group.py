@@ -31,10 +31,11 @@ def beside_labs() -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def yielding(testbed_id: str) -> Iterator[None]:
+def yielding(testbed_id: str, child_pid: int = 0) -> Iterator[None]:
     """Let a lab, with this process and its new children, take only the CPU time that other labs leave.
 
     A reset takes all that it gets, and would delay the requests of labs that measure an outage.
+    With a `child_pid`, that process yields in the place of this one, also to labs that come later.
     """
     lab = cgroup.LABS_GROUP / testbed_id
     with contextlib.ExitStack() as stack:
@@ -44,10 +45,10 @@ def yielding(testbed_id: str) -> Iterator[None]:
                 others = set(cgroup.members(hierarchy.mount_point / cgroup.LABS_GROUP)) - {
                     hierarchy.mount_point / lab
                 }
-                if others and os.getpid() in cgroup.pids_below(home):
+                if (others or child_pid) and os.getpid() in cgroup.pids_below(home):
                     stack.callback(_stop_yielding, hierarchy, lab)
                     (hierarchy.mount_point / lab / cgroup.YIELDING).mkdir(parents=True, exist_ok=True)
-                    _join(hierarchy.mount_point / lab / cgroup.YIELDING)
+                    _join(hierarchy.mount_point / lab / cgroup.YIELDING, child_pid)
                     cgroup.weigh_lab(hierarchy, lab)
         yield
 

@@ -117,6 +117,8 @@ class DiffSteps:
             state = DeployedState.read(self.paths.home)
             outcome, _records = lab.run(Job("boot", scenario, None, only_boots=True))
             boot = outcome.site.boot
+            if boot and not boot.missing:  # so the cells need no further boot
+                wear.note_deployed_state(self.paths)
             sight = self._look(lab.hosts, is_patient=bool(boot and not boot.missing)) if boot else Sight()
         site_map = state.site_map if state and state.site_map else SiteMap()
         tiers = Tiers(groups=list(restorer.groups), site_map=site_map, addresses=dict(self.cluster.nodes))

@@ -24,6 +24,7 @@ from typing import Any, NamedTuple
 from pydantic import BaseModel
 
 from ...module_utils.containers import copies
+from ...module_utils.containers.controller_group import yielding
 from ...module_utils.containers.kept_state import remove_kept_state
 from ...module_utils.containers.lab import Lab
 from ...module_utils.lab.command import remove_tree
@@ -139,6 +140,8 @@ class Side:
     shared: Path
     logs: Path
     interrupted: Callable[[], bool]
+    yields: bool = False
+    """Whether it takes only the CPU time that the other side leaves."""
 
     @property
     def home(self) -> Path:
@@ -187,6 +190,7 @@ class Side:
                 stdout=output,
                 stderr=output,
             ) as process,
+            yielding(self.lab.testbed_id, process.pid) if self.yields else contextlib.nullcontext(),
         ):
             try:
                 step = Step(process, self.handover, log, self.interrupted)
