@@ -10,7 +10,7 @@
         step: check
 
 - name: Boot the site
-  hosts: "{{ 'localhost' if testbed_boots | default(true) else [] }}"
+  hosts: localhost
   gather_facts: false
   any_errors_fatal: true
   tasks:

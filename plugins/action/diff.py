@@ -15,7 +15,6 @@ from typing import Any
 
 from ansible.utils.display import Display
 
-from ..module_utils.containers.controller_group import beside_labs
 from ..module_utils.containers.copies import free_subnet
 from ..module_utils.lab.command import LabError
 from ..module_utils.lab.command_lock import deciding_alone, hold
@@ -83,7 +82,7 @@ class ActionModule(ControllerAction):
         self._system = str(systems[0])
         labs = DiffLabs.of(self._cluster_file, Path(self.variables["testbed_state_dir"]))
         try:
-            with beside_labs(), self._holding(labs):
+            with self._holding(labs):
                 return self._compare(labs)
         except (LabError, OSError) as error:
             return failed_task(error, ExitStatus.TESTBED_FAILED)

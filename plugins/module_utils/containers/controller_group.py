@@ -31,11 +31,10 @@ def beside_labs() -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def yielding(testbed_id: str, child_pid: int = 0) -> Iterator[None]:
+def yielding(testbed_id: str) -> Iterator[None]:
     """Let a lab, with this process and its new children, take only the CPU time that other labs leave.
 
     A reset takes all that it gets, and would delay the requests of labs that measure an outage.
-    With a `child_pid`, that process yields in the place of this one, also to labs that come later.
     """
     lab = cgroup.LABS_GROUP / testbed_id
     with contextlib.ExitStack() as stack:
@@ -45,11 +44,28 @@ def yielding(testbed_id: str, child_pid: int = 0) -> Iterator[None]:
                 others = set(cgroup.members(hierarchy.mount_point / cgroup.LABS_GROUP)) - {
                     hierarchy.mount_point / lab
                 }
-                if (others or child_pid) and os.getpid() in cgroup.pids_below(home):
+                if others and os.getpid() in cgroup.pids_below(home):
                     stack.callback(_stop_yielding, hierarchy, lab)
                     (hierarchy.mount_point / lab / cgroup.YIELDING).mkdir(parents=True, exist_ok=True)
-                    _join(hierarchy.mount_point / lab / cgroup.YIELDING, child_pid)
+                    _join(hierarchy.mount_point / lab / cgroup.YIELDING)
                     cgroup.weigh_lab(hierarchy, lab)
+        yield
+
+
+@contextlib.contextmanager
+def working_for(testbed_id: str, pid: int, yields: bool) -> Iterator[None]:
+    """Give a process that will create and control a lab its share, or with `yields` what other labs leave."""
+    lab = cgroup.LABS_GROUP / testbed_id
+    with contextlib.ExitStack() as stack:
+        with contextlib.suppress(OSError):  # without it, all labs get the same
+            for hierarchy in cgroup.cpu_hierarchies():
+                own = lab / cgroup.YIELDING if yields else cgroup.CONTROLLER_GROUP
+                for group in (cgroup.CONTROLLER_GROUP, lab, own):
+                    (hierarchy.mount_point / group).mkdir(parents=True, exist_ok=True)
+                if yields:
+                    stack.callback(_stop_yielding, hierarchy, lab)
+                _join(hierarchy.mount_point / own, pid)
+                cgroup.weigh_lab(hierarchy, lab)
         yield
 
 

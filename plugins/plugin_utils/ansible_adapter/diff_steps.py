@@ -8,6 +8,7 @@ import contextlib
 import shutil
 import time
 from collections.abc import Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -25,10 +26,12 @@ from ..campaign.job import Job
 from ..campaign.twin_reset import TwinReset
 from ..cluster.read_files import ReadFiles
 from ..diff.comparing import compare
+from ..diff.deploying import has_stayed_down
 from ..diff.difference import Grade
 from ..diff.launching import ChangeLauncher
 from ..diff.looking import Looker, names_and_paths
 from ..diff.records import Booted, Checked, Ready, Request, Tiers, UnderLoad
+from ..diff.side import POLL_S
 from ..diff.sight import MissingProgram, Sight
 from ..engine.hosts import Hosts
 from ..engine.looking import Cartographer
@@ -48,6 +51,7 @@ from ..strategy.space import Space
 from ..strategy.subject import read_subject
 from ..twin import handover, unfinished, wear
 from ..twin.deployed_state import DeployedState
+from ..twin.handover import Played
 from ..twin.inputs import stored
 from ..twin.logins import login_port
 from ..twin.playbooks import running_twin
@@ -82,6 +86,9 @@ class DiffSteps:
             raise LabError("Only `testbed diff` can take this step.")
         self._folder = folder
         self._request = request
+        if ready := handover.take(folder, Ready):
+            request.base.insert(0, ready.sight)
+        self._follows_run = bool(ready)
         self.cluster = loaded_cluster().view(self.variables)
         provide_values(self.variables)
         hide_secrets(self.variables)
@@ -89,10 +96,11 @@ class DiffSteps:
     def check(self) -> bool:
         """Look at a site that its playbooks have just deployed; returns whether it serves."""
         with connected(self._action, self.variables, [*self.cluster.nodes, *self.cluster.observers]) as hosts:
-            wait_s = 0.0 if self._request.is_hopeless else HEALTH_AFTER_PLAYBOOKS_S
-            problems, failures = check_deployment(
-                self._action, restorer_of(self.variables, self.cluster, hosts), wait_s
-            )
+            restorer = restorer_of(self.variables, self.cluster, hosts)
+            # The run has waited for the site, so that need not be done again.
+            is_hopeless = self._follows_run and restorer.load_problem() and has_stayed_down(self._await_run())
+            wait_s = 0.0 if is_hopeless else HEALTH_AFTER_PLAYBOOKS_S
+            problems, failures = check_deployment(self._action, restorer, wait_s)
             sight = self._look(hosts, is_patient=not problems)
             sight.missing_programs = [] if problems else self._missing_programs(hosts)
         sight.failed_units = failures
@@ -102,8 +110,19 @@ class DiffSteps:
         handover.hand_over(self._folder, record)
         return not problems
 
+    def _await_run(self) -> UnderLoad:
+        """Return the run in which the site was deployed, once it has ended. This process dies with it."""
+        while not (run := handover.take(self._folder, UnderLoad)):
+            time.sleep(POLL_S)
+        return run
+
     def boot(self) -> None:
         """Keep the deployed state, boot all hosts from it, and look at them without helping any."""
+        if self._follows_run:
+            self._await_run()
+            played = handover.take(self._folder, Played)
+            if not (played and played.has_changed):
+                return
         space = self._space()
         scenario = scenario_of(FaultPlan(space.short_ms), 1, space)
         with self._opened(scenario) as (lab, _twin):
@@ -129,12 +148,13 @@ class DiffSteps:
         space = self._space()
         hit = CellFault(variant_for(REDEPLOYS, space), tuple(space.members))
         scenario = scenario_of(plan_of(GridCell("playbook", ALL_HOSTS, Playbooks(), (hit,)), space), 1, space)
+        starter = ThreadPoolExecutor(1)
         with self._opened(scenario) as (lab, twin):
             twin.has_just_booted = True
             twin.boots.ask_for_help(self._request.units_to_help)
             if problems := twin.reset(space.system, {}):
                 raise LabError(f"The base does not come back from its disks: {problems[0]}")
-            twin.is_just_deployed = True
+            lab.twin = None  # the run must take the hosts as they have been looked at
             self._record_deployment(lab.hosts)  # a role that git ignores may have changed since
             sight = self._look(lab.hosts, is_patient=True)
             handover.hand_over(self._folder, Ready(sight=sight))
@@ -145,6 +165,7 @@ class DiffSteps:
                 self._request,
                 Path(self.variables["ansible_inventory_sources"][0]),
                 self._folder,
+                starter,
             )
             # The change may move a port or end a unit. So the run must not wait for the map of the base.
             lab.hosts = replace(lab.hosts, playbooks=UsersPlaybooks(lambda: launcher), deployed_map=SiteMap)
@@ -152,11 +173,10 @@ class DiffSteps:
         has_results = (records / "results.json").exists()
         tasks = [task for one in Results.read(records).playbooks for task in one.tasks] if has_results else []
         shutil.move(records, runs_dir / records.name)
-        with contextlib.suppress(FileNotFoundError):
-            Display().display((self._folder / "deploying.log").read_text(encoding="utf-8", errors="replace"))
         handover.hand_over(
             self._folder, UnderLoad(outcome=outcome, tasks=tasks, limit_s=space.subject.longest_outage_s)
         )
+        Display().display(launcher.await_child())
 
     def _space(self) -> Space:
         system = str(next(iter(self.cluster.workloads)))

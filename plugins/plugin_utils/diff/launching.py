@@ -4,16 +4,19 @@
 
 The run belongs to the base: it has loaded the base's files, and measures the base's load. Once it asks for
 its playbooks, the change takes the base's place on the disk, and a process of its own deploys that.
+That process goes on to look at the site while the run ends.
 """
 
 from __future__ import annotations
 
-import contextlib
 import json
 import subprocess
+import time
 from collections.abc import Callable, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
 from ..engine.hosts import Hosts
 from ..twin import handover
@@ -24,10 +27,11 @@ from ..users_ansible.outcome import Playbook, TaskResult
 from .records import Request
 from .side import POLL_S, end_process, playbook_command
 
+LOG = "deploying.log"
 UPGRADE = Path(__file__).resolve().parents[3] / "playbooks/diff_upgrade.yml"
 
 
-@dataclass(frozen=True)
+@dataclass
 class ChangeLauncher:
     """Deploys the `request`'s next tree on the hosts of a `base`. `services` has those of each host."""
 
@@ -38,6 +42,9 @@ class ChangeLauncher:
     inventory: Path
     folder: Path
     """That for the records of this step."""
+    starter: ThreadPoolExecutor
+    """Has the thread that starts the process, which would end with the thread that calls `launch`."""
+    child: subprocess.Popen[bytes] | None = None
 
     @property
     def ansible(self) -> UsersAnsible:
@@ -75,15 +82,22 @@ class ChangeLauncher:
         next_tree = Path(self.request.next_tree)
         tree.rename(next_tree.with_name("previous"))  # this process goes on in there
         next_tree.rename(tree)
-        command = playbook_command(self.inventory, ["diff_deploy"], {})
-        with (
-            (self.folder / "deploying.log").open("ab") as log,
-            subprocess.Popen(command, cwd=project, stdin=subprocess.DEVNULL, stdout=log, stderr=log) as child,
-        ):
-            try:
-                while child.poll() is None and not must_stop():
-                    with contextlib.suppress(subprocess.TimeoutExpired):
-                        child.wait(POLL_S)
-            finally:
+        playbooks = ["diff_deploy", "diff_check"] if self.request.looks_again else ["diff_deploy"]
+        command = playbook_command(self.inventory, playbooks, {})
+        with (self.folder / LOG).open("ab") as log:
+            streams: dict[str, Any] = {"stdin": subprocess.DEVNULL, "stdout": log, "stderr": log}
+            self.child = child = self.starter.submit(
+                subprocess.Popen, command, cwd=project, **streams
+            ).result()
+        while child.poll() is None and not handover.take(self.folder, Played):
+            if must_stop():
                 end_process(child)
+            time.sleep(POLL_S)
         return handover.take(self.folder, Played)
+
+    def await_child(self) -> str:
+        """Wait for the process that has deployed the change, and return its output."""
+        if self.child is None:
+            return ""
+        self.child.wait()
+        return (self.folder / LOG).read_text(encoding="utf-8", errors="replace")

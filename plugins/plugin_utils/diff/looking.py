@@ -80,13 +80,16 @@ class Looker:
         with ThreadPoolExecutor(2 * len(self.addresses)) as pool:
             logins = {name: pool.submit(self._logins, name) for name in self.addresses}
             surveys = survey_hosts(self._site_hosts)
-            hosts = pool.map(lambda host: self._host(host, surveys[host.name]), self._site_hosts)
-            sight = Sight(hosts=dict(zip(self.addresses, hosts, strict=True)))
             site_map = self.cartographer.sockets()
+            listening = {port for survey in surveys.values() for port in survey.ports}
+            redirected = redirects_of(self.hosts, site_map, self.addresses).values()
+            outer = {port for pairs in redirected for port, _inner in pairs}
+            hosts = pool.map(lambda host: self._host(host, surveys[host.name]), self._site_hosts)
+            sight = Sight(open_ports=self._open_ports(listening | outer, earlier))
+            sight.hosts = dict(zip(self.addresses, hosts, strict=True))
             for name, host in sight.hosts.items():
                 units = {one.port: one.end.unit for one in site_map.listeners if one.end.host == name}
                 host.listening = {port: units.get(str(port), "") for port in _fixed(surveys[name].ports)}
-            sight.open_ports = self._open_ports(sight, site_map, earlier)
             sight.servers = self._servers(sight, site_map, earlier)
             sight.errors = dict(self._errors(sight, began_wall_s))
             for name, host in sight.hosts.items():
@@ -123,7 +126,8 @@ class Looker:
 
     def _logins(self, name: str) -> dict[str, bool]:
         """Log in as a playbook would. The host's key is not checked, as the playbooks may replace it."""
-        options = ["BatchMode=yes", "ConnectTimeout=5", "StrictHostKeyChecking=no", "UserKnownHostsFile=none"]
+        options = ["BatchMode=yes", "ConnectTimeout=5", "KexAlgorithms=^curve25519-sha256"]
+        options += ["StrictHostKeyChecking=no", f"UserKnownHostsFile={os.devnull}"]
         ssh = [*SiteNetwork(self.lab).inside, "timeout", str(LOGIN_S), "ssh", "-F", os.devnull]
         ssh += ["-i", str(self.lab.ssh / "id_ed25519"), "-p", self.ssh_ports[name], "-oIdentityAgent=none"]
         ssh += [f"-o{option}" for option in options]
@@ -133,13 +137,9 @@ class Looker:
             for user in self.users
         }
 
-    def _open_ports(self, sight: Sight, site_map: SiteMap, earlier: Sequence[Sight]) -> dict[str, list[int]]:
+    def _open_ports(self, present: set[int], earlier: Sequence[Sight]) -> dict[str, list[int]]:
         """Try each port of the site on each host, as a kernel forwards one without any socket."""
-        redirected = redirects_of(self.hosts, site_map, self.addresses).values()
-        ports = {outer for pairs in redirected for outer, _inner in pairs}
-        ports.update(
-            port for one in (sight, *earlier) for host in one.hosts.values() for port in host.listening
-        )
+        ports = present.union(*(host.listening for one in earlier for host in one.hosts.values()))
         ports.update(port for one in earlier for own in one.open_ports.values() for port in own)
         places = [*self.addresses, *self.floating_addresses]
         tried = [(place, port) for place in places for port in _fixed(sorted(ports))[:MAX_PORTS]]

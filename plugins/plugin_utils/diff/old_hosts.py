@@ -4,10 +4,12 @@
 
 from __future__ import annotations
 
+import contextlib
 import threading
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import NamedTuple
 
 from ...module_utils.words import counted
 from ..campaign.grid.display.grid_tables import cell_name
@@ -21,12 +23,12 @@ from .base import keep
 from .blame import Blame
 from .cells import cell_differences, cells_for, tried_cells
 from .comparing import compare
-from .deploying import deploying_line, failed_playbooks, has_stayed_down, is_undecided, run_differences
+from .deploying import deploying_line, failed_playbooks, is_undecided, run_differences
 from .difference import Difference, Grade
 from .findings import Findings, after_boot, explained
 from .records import Booted, Checked, KeptBase, Ready, Request, UnderLoad
 from .revisions import Revisions
-from .side import Side, remove_lab
+from .side import Side, Step, remove_lab
 from .sight import Sight
 
 
@@ -41,6 +43,14 @@ class _Deployment:
     @property
     def differences(self) -> list[Difference]:
         return [failed_playbooks(self.played)] if self.played.status else list(run_differences(self.run))
+
+
+class _Examined(NamedTuple):
+    """What is left to do: the `suspected` problems, which the base may have too, and the `cells` to run."""
+
+    suspected: list[Difference]
+    cells: Sequence[str] = ()
+    blame: Blame | None = None
 
 
 @dataclass
@@ -73,34 +83,35 @@ class OldHosts:
             self.has_looked.set()
 
     def _run(self) -> None:
-        deployment = self._deploy(of_base=False)
-        if deployment and not deployment.played.status and is_undecided(deployment.run):
+        for is_alone in (False, True):
+            with self._deploying(of_base=False) as (step, deployment):
+                if deployment is None:
+                    return
+                self.tasks = deployment.played.tasks
+                if deployment.played.status or is_alone or not is_undecided(deployment.run):
+                    examined = self._examine(step, deployment)
+                    break
+                step.stop()
             self._say("waiting to deploy again, alone")
             self.has_looked.set()
             self.is_alone.wait()
-            deployment = self._deploy(of_base=False)
-        if deployment is None:
-            return
-        self.tasks = deployment.played.tasks
-        suspected = deployment.differences
-        if not deployment.played.status:
-            suspected = self._examine(deployment)
         self.has_looked.set()
-        self._blame_unless_of_base(suspected)
+        if examined.blame:
+            self._run_cells(examined.cells, examined.blame)
+        self._blame_unless_of_base(examined.suspected)
 
     def _say(self, words: str) -> None:
         self.findings.doing["old hosts"] = words
 
-    def _request(self, *sights: Sight, is_hopeless: bool = False) -> Request:
+    def _request(self) -> Request:
         boot = self.base.booted.boot
         return Request(
-            base=[*sights, self.base.checked.sight],
+            base=[self.base.checked.sight],
             tiers=self.base.booted.tiers,
             units_to_help=boot.units_to_help if boot else [],
             paths=self.revisions.paths,
             tree=str(self.side.tree),
             next_tree=str(self.side.next_tree),
-            is_hopeless=is_hopeless,
         )
 
     def _return_to_base(self) -> list[str]:
@@ -112,76 +123,72 @@ class OldHosts:
         remove_lab(self.side.lab)
         return ["diff_base"]
 
-    def _deploy(self, of_base: bool) -> _Deployment | None:
+    @contextlib.contextmanager
+    def _deploying(self, of_base: bool) -> Iterator[tuple[Step, _Deployment | None]]:
         """Run the playbooks of the change under load, or those of the base once more."""
         self._say("booting the base")
         booting = self._return_to_base()
+        request = self._request()
         if of_base:
             self.revisions.write_base(self.side, self.side.next_tree)
         else:
             self.revisions.write_change(self.side, self.side.next_tree, on_old_hosts=True)
-        request = self._request().model_copy(update={"upgrades": self.upgrades and not of_base})
-        with self.side.playing(
-            *booting, "diff_old", request=request, testbed_runs_dir=str(self.runs_dir)
-        ) as step:
+            request.upgrades = self.upgrades
+            request.looks_again = True
+        revision = "base" if of_base else "change"
+        runs_dir = str(self.runs_dir)
+        with self.side.playing(*booting, "diff_old", request=request, testbed_runs_dir=runs_dir) as step:
             ready = step.await_record(Ready)
-            self._say(f"deploying the {'base again' if of_base else 'change'} under load")
+            self._say(f"deploying the {revision} under load")
             run = step.await_record(UnderLoad)
             played = handover.take(step.folder, Played)
-        if ready and run and played:
-            return _Deployment(ready.sight, played, run)
-        reason = run.outcome.reason if run and run.outcome.reason else step.last_words
-        self.findings.undecided(
-            "base", f"The {'base' if of_base else 'change'} was not deployed on old hosts. {reason}"
-        )
-        return None
+            if ready and run and played:
+                yield step, _Deployment(ready.sight, played, run)
+                return
+            step.await_end()
+            reason = run.outcome.reason if run and run.outcome.reason else step.last_words
+            self.findings.undecided("base", f"The {revision} was not deployed on old hosts. {reason}")
+            yield step, None
 
-    def _examine(self, deployment: _Deployment) -> list[Difference]:
-        """Look at the site, reboot it, and run its cells; returns the problems that the base may have too."""
+    def _examine(self, step: Step, deployment: _Deployment) -> _Examined:
+        """Add the differences after a deployment, and those after the boot that follows it."""
+        examined = _Examined(deployment.differences)
+        if deployment.played.status:
+            return examined
         self._say("looking at the site")
+        checked = step.await_record(Checked)
+        if checked is None:
+            self.findings.undecided("site", f"The old hosts were not looked at. {step.last_words}")
+            return examined
+        self.read_files = checked.read_files
         base = [deployment.before, self.base.checked.sight]
-        has_changed = any(task.status == "changed" for task in deployment.played.tasks)
-        request = self._request(deployment.before, is_hopeless=has_stayed_down(deployment.run))
-        with self.side.playing("diff_check", request=request, testbed_boots=has_changed) as step:
-            checked = step.await_record(Checked)
-            if checked is None:
-                self.findings.undecided("site", f"The old hosts were not looked at. {step.last_words}")
-                return deployment.differences
-            self.read_files = checked.read_files
-            blame = Blame(
-                base,
-                self.base.checked.origins,
-                checked.sight,
-                checked.origins,
-                self.tasks,
-                self.revisions.edited,
-            )
-            line = deploying_line(deployment.played, deployment.run, deployment.before, checked.sight)
-            self.findings.add([*filter(None, [line]), *explained(compare(base, checked.sight), blame)])
-            self.has_looked.set()
-            if checked.sight.load_problem:  # that explains the outage, and no further test could start
-                if not self.findings.result.having(Grade.PROBLEM):
-                    self.findings.undecided(
-                        "site", "The site's load fails after the change; correct it in system.yml."
-                    )
-                return []
-            if not has_changed:
-                return deployment.differences
-            self._say("rebooting")
-            booted = step.await_record(Booted) or Booted(problem=step.last_words)
+        origins = self.base.checked.origins
+        blame = Blame(base, origins, checked.sight, checked.origins, self.tasks, self.revisions.edited)
+        line = deploying_line(deployment.played, deployment.run, deployment.before, checked.sight)
+        self.findings.add([*filter(None, [line]), *explained(compare(base, checked.sight), blame)])
+        self.has_looked.set()
+        if checked.sight.load_problem:  # that explains the outage, and no further test could start
+            if not self.findings.result.having(Grade.PROBLEM):
+                advice = "The site's load fails after the change; correct it in system.yml."
+                self.findings.undecided("site", advice)
+            return _Examined(suspected=[])
+        if not deployment.played.has_changed:
+            return examined
+        self._say("rebooting")
+        booted = step.await_record(Booted) or Booted(problem=step.last_words)
         differences = after_boot([*base, self.base.booted.sight], self.base.booted.boot, booted)
         self.findings.add(explained(differences, blame))
-        self._run_cells(
-            cells_for(deployment.before, checked.sight, booted.tiers.groups, booted.tiers.addresses), blame
-        )
-        return deployment.differences
+        cells = cells_for(deployment.before, checked.sight, booted.tiers.groups, booted.tiers.addresses)
+        return _Examined(deployment.differences, cells, blame)
 
     def _blame_unless_of_base(self, suspected: Sequence[Difference]) -> None:
         """Add the troubles of a deployment. The base's own playbooks may cause them in every run."""
         accepted = self.findings.result.accepted
         problems = [one for one in suspected if one.grade == Grade.PROBLEM and not one.reason_in(accepted)]
-        again = self._deploy(of_base=True) if problems else None
-        of_base = {one.key: one for one in again.differences} if again else {}
+        of_base: dict[str, Difference] = {}
+        if problems:
+            with self._deploying(of_base=True) as (_step, again):
+                of_base = {one.key: one for one in again.differences} if again else {}
         for difference in problems:
             old = of_base.get(difference.key)
             if old and old.subject == "deployment":

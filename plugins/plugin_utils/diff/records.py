@@ -69,8 +69,8 @@ class Request(BaseModel):
     """The folder that takes the place of `tree` once the load runs."""
     tree: str = ""
     upgrades: bool = False
-    is_hopeless: bool = False
-    """Whether the site is already known not to serve, so that the step need not wait for it."""
+    looks_again: bool = False
+    """Whether a look and a boot follow the deployment under load."""
 
 
 class KeptBase(BaseModel):

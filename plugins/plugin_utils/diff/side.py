@@ -24,7 +24,7 @@ from typing import Any, NamedTuple
 from pydantic import BaseModel
 
 from ...module_utils.containers import copies
-from ...module_utils.containers.controller_group import yielding
+from ...module_utils.containers.controller_group import working_for
 from ...module_utils.containers.kept_state import remove_kept_state
 from ...module_utils.containers.lab import Lab
 from ...module_utils.lab.command import remove_tree
@@ -114,6 +114,10 @@ class Step:
             time.sleep(POLL_S)
         return self.process.returncode
 
+    def stop(self) -> None:
+        """End it early."""
+        end_process(self.process)
+
     def _has_ended(self) -> bool:
         if self.interrupted():
             raise Interrupted
@@ -190,7 +194,7 @@ class Side:
                 stdout=output,
                 stderr=output,
             ) as process,
-            yielding(self.lab.testbed_id, process.pid) if self.yields else contextlib.nullcontext(),
+            working_for(self.lab.testbed_id, process.pid, self.yields),
         ):
             try:
                 step = Step(process, self.handover, log, self.interrupted)

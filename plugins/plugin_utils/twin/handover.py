@@ -31,6 +31,11 @@ class Played(BaseModel):
     obstacle: str = ""
     """A sentence if they may have failed only because the hosts are a twin's."""
 
+    @property
+    def has_changed(self) -> bool:
+        """Whether any task has changed something."""
+        return any(task.status == "changed" for task in self.tasks)
+
     @classmethod
     def of(cls, status: int, tasks: Sequence[TaskResult], last_lines: Iterable[str] = ()) -> Played:
         """Return the end of some tasks. If none has failed, Ansible's `last_lines` are the reason."""
