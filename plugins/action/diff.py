@@ -210,7 +210,6 @@ class ActionModule(ControllerAction):
             labs.shared,
             logs,
             self._interrupted,
-            yields=lab == labs.fresh,  # the old hosts have more steps, and measure an outage
         )
 
     def _show(self, findings: Findings) -> None:

@@ -52,23 +52,6 @@ def yielding(testbed_id: str) -> Iterator[None]:
         yield
 
 
-@contextlib.contextmanager
-def working_for(testbed_id: str, pid: int, yields: bool) -> Iterator[None]:
-    """Give a process that will create and control a lab its share, or with `yields` what other labs leave."""
-    lab = cgroup.LABS_GROUP / testbed_id
-    with contextlib.ExitStack() as stack:
-        with contextlib.suppress(OSError):  # without it, all labs get the same
-            for hierarchy in cgroup.cpu_hierarchies():
-                own = lab / cgroup.YIELDING if yields else cgroup.CONTROLLER_GROUP
-                for group in (cgroup.CONTROLLER_GROUP, lab, own):
-                    (hierarchy.mount_point / group).mkdir(parents=True, exist_ok=True)
-                if yields:
-                    stack.callback(_stop_yielding, hierarchy, lab)
-                _join(hierarchy.mount_point / own, pid)
-                cgroup.weigh_lab(hierarchy, lab)
-        yield
-
-
 def _stop_yielding(hierarchy: cgroup.Hierarchy, lab: Path) -> None:
     group = hierarchy.mount_point / lab / cgroup.YIELDING
     for pid in cgroup.pids_below(group):  # new ssh sessions outlast the work

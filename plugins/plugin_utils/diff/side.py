@@ -24,7 +24,6 @@ from typing import Any, NamedTuple
 from pydantic import BaseModel
 
 from ...module_utils.containers import copies
-from ...module_utils.containers.controller_group import working_for
 from ...module_utils.containers.kept_state import remove_kept_state
 from ...module_utils.containers.lab import Lab
 from ...module_utils.lab.command import remove_tree
@@ -144,8 +143,6 @@ class Side:
     shared: Path
     logs: Path
     interrupted: Callable[[], bool]
-    yields: bool = False
-    """Whether it takes only the CPU time that the other side leaves."""
 
     @property
     def home(self) -> Path:
@@ -194,7 +191,6 @@ class Side:
                 stdout=output,
                 stderr=output,
             ) as process,
-            working_for(self.lab.testbed_id, process.pid, self.yields),
         ):
             try:
                 step = Step(process, self.handover, log, self.interrupted)
