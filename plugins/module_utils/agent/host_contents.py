@@ -28,7 +28,8 @@ LISTINGS = (
     ["rpm", "--query", "--all", "--queryformat=installed %{NAME} %{VERSION}-%{RELEASE}\n"],
 )
 _COMMENT = re.compile(r"(?m)^\s*[#;].*")
-_PATH = re.compile(r"""(?<=[\s"'=^(])/[A-Za-z._][\w./~-]{0,100}(?=[\s"';,$({*?\\]|\Z)""", re.ASCII)
+_PATH = re.compile(r"""(?<=[\s"'`=^(])/[A-Za-z._][\w./~-]{0,100}(?=[\s"'`;,$({*?>\\]|\Z)""", re.ASCII)
+_ALTERNATIVES = re.compile(r"\^(/[\w/-]{0,100})\((?:\?:)?([\w|-]{1,200})\)(/?)", re.ASCII)
 _NUMBER = re.compile(r"(?<![\w.])(?:\d{1,3}(?:\.\d{1,3}){3}|\d{2,5})(?![\w.])", re.ASCII)
 _ERROR = re.compile(r"(?i)error|crit|fail|fatal|exception|refused|denied")
 
@@ -44,7 +45,10 @@ def host_contents(check: bool, files: list[str], units: list[str], names: list[s
 
 def paths_in(text: str) -> list[str]:
     """Return what may be the paths of URLs in a file of settings. Pure."""
-    found = _PATH.findall(_COMMENT.sub("", text))
+    settings = _COMMENT.sub("", text)
+    found = _PATH.findall(settings)
+    for start, names, end in _ALTERNATIVES.findall(settings):
+        found += [f"{start}{name}{end}" for name in names.split("|") if name]
     return list(dict.fromkeys(path for path in found if ".." not in path))[:MAX_WORDS]
 
 

@@ -3,11 +3,12 @@
 """Compare a sight of the change with the sights of its base. Pure.
 
 Only what holds in all sights of the base counts, as the rest is noise. A unit or a port may move to a peer,
-so one counts as lost only if fewer hosts have it.
+which is a host with the same packages. So one counts as lost only if fewer of these have it.
 """
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 
 from ...module_utils.services import short_name
@@ -17,6 +18,7 @@ from .difference import Difference, Grade, some
 from .pages import certificate_differences, page_differences
 from .sight import Sight
 
+OF_ANY_JOB = {"the", "and", "for", "run", "cron", "timer", "line", "hourly", "daily", "weekly", "monthly"}
 type Places[Thing] = Callable[[Sight], Mapping[str, Collection[Thing]]]
 """Returns the things that each host or address has in a sight."""
 
@@ -52,7 +54,7 @@ def _lost[Thing](base: Sequence[Sight], now: Sight, places: Places[Thing]) -> di
         for thing in places(base[0])[place]:
             if all(thing in places(sight)[place] for sight in base) and thing not in present[place]:
                 lost.setdefault(thing, []).append(place)
-    return {thing: own for thing, own in lost.items() if _gain(thing, base, now, places, min) < 0}
+    return {thing: own for thing, own in lost.items() if _gain(thing, own, base, now, places, min) < 0}
 
 
 def _gained[Thing](base: Sequence[Sight], now: Sight, places: Places[Thing]) -> dict[Thing, list[str]]:
@@ -62,14 +64,21 @@ def _gained[Thing](base: Sequence[Sight], now: Sight, places: Places[Thing]) -> 
         for thing in things:
             if base and not any(thing in places(sight).get(place, ()) for sight in base):
                 gained.setdefault(thing, []).append(place)
-    return {thing: own for thing, own in gained.items() if _gain(thing, base, now, places, max) > 0}
+    return {thing: own for thing, own in gained.items() if _gain(thing, own, base, now, places, max) > 0}
 
 
 def _gain[Thing](
-    thing: Thing, base: Sequence[Sight], now: Sight, places: Places[Thing], usual: Callable[[list[int]], int]
+    thing: Thing,
+    own: Collection[str],
+    base: Sequence[Sight],
+    now: Sight,
+    places: Places[Thing],
+    usual: Callable[[list[int]], int],
 ) -> int:
-    """Return how many more of the present places have a thing than `usual` in the base."""
-    counts = [sum(thing in places(sight).get(place, ()) for place in places(now)) for sight in (now, *base)]
+    """Return how many more of some places and their peers have a thing than `usual` in the base."""
+    packages = {name: set(host.packages) for name, host in base[0].hosts.items() if name in now.hosts}
+    peers = {*own, *(name for name in packages if packages[name] in map(packages.get, own))}
+    counts = [sum(thing in places(sight).get(place, ()) for place in peers) for sight in (now, *base)]
     return counts[0] - usual(counts[1:])
 
 
@@ -215,10 +224,17 @@ def _jobs(sight: Sight) -> dict[str, list[str]]:
     }
 
 
+def _telling_words(job: str) -> set[str]:
+    """Return the words by which a job is still known after its command or its scheduler has changed."""
+    title = job.split(": ", 1)[-1]  # without its table
+    return set(re.findall(r"[a-z]{3,}", title.lower())) - OF_ANY_JOB
+
+
 def _job_differences(base: Sequence[Sight], now: Sight) -> Iterator[Difference]:
     new = _gained(base, now, _jobs)
     for name, hosts in _lost(base, now, _jobs).items():
-        may_be_renamed = any(set(hosts) <= set(others) for others in new.values())
+        alike = (others for other, others in new.items() if _telling_words(other) & _telling_words(name))
+        may_be_renamed = any(set(hosts) <= set(others) for others in alike)
         yield Difference(
             grade=Grade.SHOWN if may_be_renamed else Grade.PROBLEM,
             subject="job",

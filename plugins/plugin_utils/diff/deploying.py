@@ -8,6 +8,7 @@ from collections.abc import Iterator
 
 from ...module_utils.services import short_name
 from ...module_utils.words import counted, duration
+from ..campaign.grid.changes import NOISE_FACTOR, NOISE_S
 from ..inputs.printable import printable
 from ..records.judgement import (
     LOAD_FAILS,
@@ -62,6 +63,11 @@ def has_stayed_down(run: UnderLoad) -> bool:
     """Return whether the site still failed when the load ended."""
     cost = run.outcome.site.cost
     return bool(cost and any(outage and outage.until_end for outage in (cost.during, cost.after)))
+
+
+def is_much_longer(run: UnderLoad, of_base: UnderLoad) -> bool:
+    """Return whether an outage exceeds that of another run by more than noise."""
+    return (_longest_outage_s(run) or 0) > NOISE_FACTOR * (_longest_outage_s(of_base) or 0) + NOISE_S
 
 
 def is_undecided(run: UnderLoad) -> bool:

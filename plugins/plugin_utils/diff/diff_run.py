@@ -80,11 +80,7 @@ class DiffRun:
         self.findings.undecided(
             "base", "Nothing was compared, and no old host was tried, as there is no base."
         )
-        nothing_to_wait_for = threading.Event()
-        nothing_to_wait_for.set()
-        self._together(
-            FreshHosts(self.fresh, self.revisions, None, self.findings, True, nothing_to_wait_for).run
-        )
+        self._together(FreshHosts(self.fresh, self.revisions, None, self.findings, True, tuple).run)
 
     def _with_base(self, base: KeptBase, is_base_new: bool) -> None:
         self.revisions.filled_text = base.system_text
@@ -99,7 +95,7 @@ class DiffRun:
             is_base_new,
             self._fresh_has_ended,
         )
-        fresh = FreshHosts(self.fresh, self.revisions, base, findings, is_base_new, old.has_looked)
+        fresh = FreshHosts(self.fresh, self.revisions, base, findings, is_base_new, old.await_sights_of_base)
 
         def on_old_hosts() -> None:
             old.run()

@@ -56,7 +56,8 @@ class Difference(BaseModel):
         start = f"{self.subject} "
         end = f" {self.state}"
         folder = key.removeprefix(start).removesuffix(end)
-        is_below = folder.endswith("/") and self.name.startswith(folder) and key == f"{start}{folder}{end}"
+        is_folder = folder.endswith("/") and folder != "/" and key == f"{start}{folder}{end}"
+        is_below = is_folder and self.name.startswith(folder) and " " not in self.name
         return key == self.key or is_below
 
     def reason_in(self, accepted: Mapping[str, str]) -> str:

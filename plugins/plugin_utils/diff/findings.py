@@ -51,9 +51,10 @@ class Findings:
         """Return a difference without secrets, and with short names for the hosts."""
 
         def clean(text: str) -> str:
+            text = known_secrets().hide(text)  # first, as a secret may have a host's name in it
             for name, short in sorted(short_names(self.hosts).items(), key=lambda pair: -len(pair[0])):
                 text = text.replace(name, short)
-            return printable(known_secrets().hide(text), MAX_CHARACTERS)
+            return printable(text, MAX_CHARACTERS)
 
         texts = {
             "title": clean(difference.title),
@@ -81,7 +82,8 @@ def after_boot(base: Sequence[Sight], base_boot: Boot | None, booted: Booted) ->
             )
         ]
     lacks = list(boot_differences(base_boot or Boot(), booted.boot, booted.sight.hosts))
-    has_new_lack = any(lack.grade in (Grade.PROBLEM, Grade.NOT_CHECKED) for lack in lacks)
+    old_parts = {missing.part for missing in base_boot.missing} if base_boot else set()
+    has_new_lack = any(lack.name not in old_parts for lack in lacks)
     others = []
     for difference in compare(base, booted.sight):
         is_exposed = difference.state == "open" or difference.state.startswith("2")

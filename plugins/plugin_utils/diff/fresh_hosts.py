@@ -4,8 +4,7 @@
 
 from __future__ import annotations
 
-import threading
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 from ..twin.handover import Played
@@ -18,6 +17,7 @@ from .findings import Findings, after_boot, explained
 from .records import Booted, Checked, KeptBase, Request
 from .revisions import Revisions
 from .side import Side, remove_lab
+from .sight import Sight
 
 STAGE = "on fresh hosts"
 
@@ -32,7 +32,8 @@ class FreshHosts:
     findings: Findings
     is_base_new: bool
     """Whether this command has deployed the base, which then needs no second try on fresh hosts."""
-    old_hosts_are_known: threading.Event
+    await_old_hosts: Callable[[], Sequence[Sight]]
+    """Waits until the problems of the old hosts are known, and returns their sights of the base."""
     tasks: Sequence[TaskResult] = ()
     read_files: Sequence[str] = ()
 
@@ -41,9 +42,6 @@ class FreshHosts:
         self.findings.doing["fresh hosts"] = "deploying the change"
         self.revisions.write_change(self.side, self.side.tree, on_old_hosts=False)
         differences = self._deploy(is_of_change=True)
-        remove_lab(self.side.lab)
-        self.findings.doing.pop("fresh hosts")
-        self.old_hosts_are_known.wait()
         result = self.findings.result
         new = [one for one in differences if one.grade != Grade.SHOWN and not result.knows(one)]
         problems = [one for one in new if one.grade == Grade.PROBLEM and not one.reason_in(result.accepted)]
@@ -51,7 +49,6 @@ class FreshHosts:
             self.findings.doing["fresh hosts"] = "deploying the base"
             self.revisions.write_base(self.side, self.side.tree)
             of_base = {one.key for one in self._deploy(is_of_change=False) if one.grade == Grade.PROBLEM}
-            remove_lab(self.side.lab)
             for problem in (one for one in problems if one.key in of_base):
                 problem.grade = Grade.NOT_CHECKED if problem.subject == "deployment" else Grade.OF_BASE
                 problem.title += ", as it now does with the base" * (problem.subject == "deployment")
@@ -70,6 +67,9 @@ class FreshHosts:
             played = step.await_record(Played)
             checked = step.await_record(Checked)
             booted = step.await_record(Booted)
+        remove_lab(self.side.lab)
+        self.findings.doing.pop("fresh hosts")
+        sights += self.await_old_hosts()
         if played and is_of_change:
             self.tasks = played.tasks
             self.read_files = checked.read_files if checked else ()

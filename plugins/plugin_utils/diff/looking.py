@@ -161,15 +161,19 @@ class Looker:
             if (protocol := sight.protocols.get(f"{place}:{port}"))
             for name in (*names, "")
         ][:MAX_SERVERS]
+        old_paths = dict.fromkeys(path for server in known for path in server.answers)
         # What only the change has written comes first, in case there are too many.
-        old_paths = [path for server in known for path in server.answers]
         new_paths = [path for path in sight.written_paths if path not in old_paths]
-        paths = list(dict.fromkeys(["/", MISSING_PATH, *self.paths, *new_paths, *old_paths]))[:MAX_PATHS]
+        paths = list(dict.fromkeys(["/", MISSING_PATH, *new_paths, *self.paths, *sight.written_paths]))
+        is_cut = any(path not in old_paths for path in paths[MAX_PATHS:])
         question = {
             "servers": [[self._address_of(one.place), one.port, one.tls, one.name] for one in wanted],
-            "paths": paths,
+            "paths": paths[:MAX_PATHS],
+            "known": list(old_paths),
         }
         answers = _ask(self.hosts.by_name[self.observer], "ask_pages", question, _Servers).servers
+        for answer in answers:
+            answer.is_complete &= not is_cut
         identity = {"place", "port", "tls", "name"}
         return [
             answer.model_copy(update=server.model_dump(include=identity))

@@ -23,7 +23,7 @@ from .base import keep
 from .blame import Blame
 from .cells import cell_differences, cells_for, tried_cells
 from .comparing import compare
-from .deploying import deploying_line, failed_playbooks, is_undecided, run_differences
+from .deploying import deploying_line, failed_playbooks, is_much_longer, is_undecided, run_differences
 from .difference import Difference, Grade
 from .findings import Findings, after_boot, explained
 from .records import Booted, Checked, KeptBase, Ready, Request, UnderLoad
@@ -74,6 +74,12 @@ class OldHosts:
     """Is set once the problems after the deployment are known."""
     tasks: Sequence[TaskResult] = ()
     read_files: Sequence[str] = ()
+    sights_of_base: Sequence[Sight] = ()
+
+    def await_sights_of_base(self) -> Sequence[Sight]:
+        """Wait until it `has_looked`. Unlike the kept sights, these have the paths that the change names."""
+        self.has_looked.wait()
+        return self.sights_of_base
 
     def run(self) -> None:
         """Add all that the old hosts show to the findings."""
@@ -88,6 +94,7 @@ class OldHosts:
                 if deployment is None:
                     return
                 self.tasks = deployment.played.tasks
+                self.sights_of_base = [deployment.before]
                 if deployment.played.status or is_alone or not is_undecided(deployment.run):
                     examined = self._examine(step, deployment)
                     break
@@ -98,7 +105,7 @@ class OldHosts:
         self.has_looked.set()
         if examined.blame:
             self._run_cells(examined.cells, examined.blame)
-        self._blame_unless_of_base(examined.suspected)
+        self._blame_unless_of_base(examined.suspected, deployment.run)
 
     def _say(self, words: str) -> None:
         self.findings.doing["old hosts"] = words
@@ -181,7 +188,7 @@ class OldHosts:
         cells = cells_for(deployment.before, checked.sight, booted.tiers.groups, booted.tiers.addresses)
         return _Examined(deployment.differences, cells, blame)
 
-    def _blame_unless_of_base(self, suspected: Sequence[Difference]) -> None:
+    def _blame_unless_of_base(self, suspected: Sequence[Difference], run: UnderLoad) -> None:
         """Add the troubles of a deployment. The base's own playbooks may cause them in every run."""
         accepted = self.findings.result.accepted
         problems = [one for one in suspected if one.grade == Grade.PROBLEM and not one.reason_in(accepted)]
@@ -189,6 +196,8 @@ class OldHosts:
         if problems:
             with self._deploying(of_base=True) as (_step, again):
                 of_base = {one.key: one for one in again.differences} if again else {}
+            if again and is_much_longer(run, again.run):
+                of_base = {key: one for key, one in of_base.items() if one.subject != "outage"}
         for difference in problems:
             old = of_base.get(difference.key)
             if old and old.subject == "deployment":

@@ -8,12 +8,13 @@ Whatever the base has answered in any of its sights is noise.
 from __future__ import annotations
 
 import posixpath
+import re
 from collections.abc import Iterator, Sequence
 from enum import Enum, auto
 from typing import NamedTuple
 from urllib.parse import urljoin, urlsplit
 
-from ...module_utils.agent.page_answers import Server
+from ...module_utils.agent.page_answers import CLOSED, Server, is_asset
 from ..campaign.grid.rehearsals.certificates import parse_certificate
 from ..twin.stand_in_server.authority import names_in
 from .difference import Difference, Grade, some
@@ -22,7 +23,9 @@ from .sight import MISSING_PATH, ServerSight, Sight
 NO_ANSWER = 0
 TOO_MANY_REQUESTS = 429
 LOOP = 508
-"""Stands for a redirect to the very URL that was asked for."""
+"""Stands for a redirect that leads back to the URL that was asked for."""
+MAX_REDIRECTS = 5
+_LOGIN = re.compile(r"(?i)log[_-]?in|sign[_-]?in|\b(o?auth2?|sso)\b")
 
 
 class _Kind(Enum):
@@ -41,7 +44,7 @@ class _Answer(NamedTuple):
     def kind(self) -> _Kind:
         if is_broken(self.status):
             return _Kind.BROKEN
-        if self.status in (401, 403):
+        if self.status in (401, 403, CLOSED) or _LOGIN.search(self.target):
             return _Kind.REFUSED
         return (
             _Kind.MISSING if self.status >= 400 else _Kind.REDIRECTED if self.status >= 300 else _Kind.SERVED
@@ -50,7 +53,9 @@ class _Answer(NamedTuple):
     @property
     def words(self) -> str:
         if self.status == LOOP and self.target:
-            return "with a redirect to itself"
+            return "with a loop of redirects"
+        if self.status == CLOSED:
+            return "by closing the connection"
         return f"{self.status} to {self.target}" if self.target else str(self.status or "nothing")
 
 
@@ -73,15 +78,21 @@ def page_differences(base: Sequence[Sight], now: Sight) -> Iterator[Difference]:
     written = {path for sight in (*base, now) for path in sight.written_paths}
     linked = {path for server in now.servers for path in server.linked}
     were_linked = {path for sight in base for server in sight.servers for path in server.linked}
-    may_vanish = were_linked - linked - written - {"/"}
+    # Pages that link to nothing any more are rather a server's default page than a new design.
+    may_vanish = were_linked - linked - written - {"/"} if linked - {"/"} else set()
     for server in now.servers:
         earlier = _same_servers(server, base)
         for path in server.answers:
-            change = _change_of(path, server, earlier, is_linked=path in server.linked)
-            if change and not (path in may_vanish and change.after.kind == _Kind.MISSING):
+            change = _change_of(path, server, earlier)
+            if change and path in may_vanish and change.after.kind == _Kind.MISSING:
+                change = None if is_asset(path) else change._replace(grade=Grade.SHOWN)
+            if change:
                 by_change.setdefault(change, []).append((server, path))
     for change, places in by_change.items():
         yield _difference(change, places, now)
+    if cut := [_server_words(server) for server in now.servers if not server.is_complete]:
+        title = f"some paths on {some(cut, 'server')}, as there are too many"
+        yield Difference(grade=Grade.NOT_CHECKED, subject="path", title=title)
 
 
 def _same_servers(server: ServerSight, base: Sequence[Sight]) -> list[ServerSight]:
@@ -94,15 +105,28 @@ def _same_servers(server: ServerSight, base: Sequence[Sight]) -> list[ServerSigh
 
 def _answers(server: ServerSight, path: str) -> list[_Answer]:
     """Return the answers for a path. The query of a redirect often has a token, so it is left out."""
-    asked = Server(server.place, server.port, server.tls, server.name).url(path)
     answers = []
     for status, location in server.answers.get(path, ()):
         target = location.partition("?")[0] if status // 100 == 3 else ""
-        if target and _absolute(location, asked) == asked:
+        if target and _leads_back(server, path, location):
             answers.append(_Answer(LOOP, target))
         elif status != TOO_MANY_REQUESTS:  # the look itself has caused that
             answers.append(_Answer(status, target))
     return answers
+
+
+def _leads_back(server: ServerSight, start: str, location: str) -> bool:
+    """Return whether a redirect from a path ends at that path again."""
+    url = Server(server.place, server.port, server.tls, server.name).url
+    path = start
+    for _redirect in range(MAX_REDIRECTS):
+        path = _absolute(location, url(path)).removeprefix(url(""))
+        if path == start:
+            return True
+        location = next((one for status, one in server.answers.get(path, ()) if status // 100 == 3), "")
+        if not location:
+            break
+    return False
 
 
 def _absolute(location: str, asked: str) -> str:
@@ -112,21 +136,24 @@ def _absolute(location: str, asked: str) -> str:
         return ""
 
 
-def _change_of(
-    path: str, server: ServerSight, earlier: Sequence[ServerSight], is_linked: bool
-) -> _Change | None:
+def _change_of(path: str, server: ServerSight, earlier: Sequence[ServerSight]) -> _Change | None:
+    is_linked = path in server.linked
+    was_linked = any(path in one.linked for one in earlier)
     after = _answers(server, path)
     before = [answer for one in earlier for answer in _answers(one, path)]
     is_known = bool(before)
+    if was_linked and not is_known:  # it lay beyond the limit of the base's look
+        return None
     if not is_known:  # only the folder above it tells what the base would have answered
         before = [answer for one in earlier for answer in _answers(one, _nearest_folder(path, one))]
     kinds = {answer.kind for answer in before}
     new = [answer for answer in after if answer.kind not in kinds]
     for answer in new:
-        if _is_worse(kinds, answer, is_known) or (
-            is_linked and not is_known and answer.kind == _Kind.MISSING
-        ):
+        if _is_worse(kinds, answer, is_known):
             return _Change(Grade.PROBLEM, before[0] if is_known else None, answer)
+    is_new_link = is_linked and bool(earlier) and not was_linked
+    if is_new_link and after and all(answer.status in (404, 410) for answer in after):
+        return _Change(Grade.PROBLEM, None, after[0])
     if after and all(answer.kind == _Kind.BROKEN for answer in after):
         return _Change(Grade.OF_BASE, None, after[0]) if is_linked or path == "/" else None
     is_steady = len(set(before)) == len(set(after)) == 1
@@ -162,7 +189,7 @@ def _difference(change: _Change, places: Sequence[tuple[ServerSight, str]], now:
     return Difference(
         grade=change.grade,
         subject="path",
-        name=posixpath.commonpath(paths).rstrip("/") + "/" if paths[1:] else paths[0],
+        name=_name_of(paths),
         state=str(change.after.status),
         title=title,
         hosts=list(dict.fromkeys(hosts)) if set(hosts) <= set(now.hosts) else list(now.hosts),
@@ -170,6 +197,14 @@ def _difference(change: _Change, places: Sequence[tuple[ServerSight, str]], now:
         log=next(filter(None, map(now.errors.get, paths)), ""),
         may_be_meant=True,
     )
+
+
+def _name_of(paths: Sequence[str]) -> str:
+    """Return what stands for some paths in an acceptance. That must not cover the whole server."""
+    folder = posixpath.commonpath(paths).rstrip("/")
+    if folder and paths[1:]:
+        return f"{folder}/"
+    return some(sorted(paths), "path")
 
 
 def _server_words(server: ServerSight) -> str:

@@ -66,7 +66,9 @@ class ServerSight(BaseModel):
     answers: Annotated[dict[Text, list[tuple[int, Text]]], Field(max_length=MAX_ITEMS)] = {}
     """By path, each status with the target of its redirect. The status 0 stands for no answer."""
     linked: Texts = []
-    """The paths to which its own pages lead."""
+    """The paths to which its own pages lead, also those that were not asked for."""
+    is_complete: bool = True
+    """Whether it was asked for all paths that the files name or that earlier sights have."""
     certificate: Annotated[str, Field(max_length=2**15)] = ""
     is_trusted: bool = False
 

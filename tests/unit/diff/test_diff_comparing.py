@@ -9,9 +9,14 @@ from xml.etree import ElementTree
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.agent.host_contents import paths_in, words_in
-from ansible_collections.foundation.testbed.plugins.module_utils.agent.page_answers import Server, own_paths
+from ansible_collections.foundation.testbed.plugins.module_utils.agent.page_answers import (
+    CLOSED,
+    Server,
+    links_in,
+    own_paths,
+)
 from ansible_collections.foundation.testbed.plugins.module_utils.services import PeerGroup
-from ansible_collections.foundation.testbed.plugins.plugin_utils.diff import words
+from ansible_collections.foundation.testbed.plugins.plugin_utils.diff import findings, words
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diff.blame import Blame
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diff.cells import JOBS, cells_for
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diff.comparing import compare
@@ -64,6 +69,8 @@ def grades(base, now):
         ([403], [200], Grade.PROBLEM),
         ([200, 200], [200, 502], Grade.PROBLEM),
         ([200], [(301, "http://web1/a")], Grade.PROBLEM),
+        ([CLOSED], [200], Grade.PROBLEM),
+        ([(302, "/login?next=/a")], [200], Grade.PROBLEM),
         ([404], [200], Grade.SHOWN),
         ([502], [200], Grade.SHOWN),
         ([200], [(301, "https://web1/a")], Grade.SHOWN),
@@ -84,8 +91,37 @@ def test_what_any_sight_of_the_base_has_answered_is_noise():
 
 @pytest.mark.parametrize(("is_still_linked", "keys"), [(False, []), (True, ["path /app.1f.js 404"])])
 def test_a_path_that_only_the_old_pages_link_to_may_vanish(is_still_linked, keys):
-    now = pages({"/app.1f.js": [404]}, linked=["/app.1f.js"] * is_still_linked)
+    now = pages({"/app.1f.js": [404]}, linked=["/app.1f.js" if is_still_linked else "/app.2e.js"])
     assert list(grades(pages({"/app.1f.js": [200]}, linked=["/app.1f.js"]), now)) == keys
+
+
+@pytest.mark.parametrize(("linked", "grade"), [(["/about"], Grade.SHOWN), ([], Grade.PROBLEM)])
+def test_a_page_may_go_with_its_link_unless_all_links_are_gone(linked, grade):
+    base = pages({"/cart": [200]}, linked=["/cart"])
+    assert grades(base, pages({"/cart": [404]}, linked=linked)) == {"path /cart 404": grade}
+
+
+@pytest.mark.parametrize(("was_linked", "status"), [(False, 404), (False, 500), (True, 404), (True, 500)])
+def test_a_link_that_fails_counts_only_if_it_is_new(was_linked, status):
+    base = pages({}, linked=["/a.js"] * was_linked)
+    assert bool(grades(base, pages({"/a.js": [status]}, linked=["/a.js"]))) != was_linked
+
+
+def test_a_loop_of_two_redirects_is_a_problem():
+    base = pages({"/a": [(301, "/a/")], "/a/": [200]})
+    assert Grade.PROBLEM in grades(base, pages({"/a": [(301, "/a/")], "/a/": [(301, "/a")]})).values()
+
+
+def test_no_acceptance_covers_a_whole_server():
+    (problem,) = compare([pages({"/a": [403], "/b": [403]})], pages({"/a": [200], "/b": [200]}))
+    assert problem.is_covered_by(problem.key)
+    admin = problem.model_copy(update={"name": "/admin"})
+    assert not (admin.is_covered_by(problem.key) or admin.is_covered_by("path / 200"))
+
+
+def test_only_the_links_of_the_markup_count():
+    page = '<script src="/a.js">g.src=u+"m.js"</script><img :src="item.url"><a href="/b?x=1&amp;y=2">'
+    assert links_in(page) == ["/a.js", "/b?x=1&y=2"]
 
 
 def test_a_new_path_fails_unless_its_folder_has_failed_in_the_base():
@@ -124,6 +160,13 @@ def test_a_unit_and_its_port_may_move_to_a_peer():
     )
 
 
+def test_a_port_does_not_move_to_a_new_host_or_to_one_of_another_kind():
+    web = {"packages": {"nginx": "1"}}
+    base = site({"web": [443], "mon": []}, web=web, mon={})
+    now = site({"web": [], "mon": [443], "new": [443]}, web=web, mon={}, new=web)
+    assert grades(base, now)["port 443 closed"] == Grade.PROBLEM
+
+
 def test_a_host_that_is_gone_loses_nothing_and_a_stopped_unit_explains_its_port():
     own = {"services": ["db.service"], "listening": {5432: "db.service"}}
     base = site({"a": [5432], "b": [5432]}, a=own, b=own)
@@ -146,8 +189,9 @@ def test_a_lost_login_and_a_lost_job_are_problems():
     base = site(a={"logins": {"deploy": True, "ops": False}, "jobs": {"backup": JOB}})
     lost = grades(base, site(a={"logins": {"deploy": False, "ops": False}}))
     assert lost == {"login deploy refused": Grade.PROBLEM, "job backup gone": Grade.PROBLEM}
-    renamed = site(a={"logins": {"deploy": True}, "jobs": {"nightly": JOB}})
-    assert set(grades(base, renamed).values()) == {Grade.SHOWN}
+    for name, grade in {"backup.timer": Grade.SHOWN, "cleanup": Grade.PROBLEM}.items():
+        now = site(a={"logins": {"deploy": True}, "jobs": {name: JOB}})
+        assert grades(base, now)["job backup gone"] == grade
 
 
 def test_after_a_boot_a_missing_unit_explains_a_closed_port_but_no_open_one():
@@ -156,6 +200,12 @@ def test_after_a_boot_a_missing_unit_explains_a_closed_port_but_no_open_one():
     booted = Booted(boot=Boot(missing=[missing]), sight=site({"a": [6379]}, a={}))
     assert [one.key for one in after_boot([base], Boot(), booted)] == ["boot web/nginx", "port 6379 open"]
     assert after_boot([base], booted.boot, booted)[0].grade == Grade.OF_BASE
+
+
+def test_after_a_boot_a_unit_that_the_base_lacks_too_explains_nothing():
+    boot = Boot(missing=[Missing(part="a/sync", kind="server down", words="", refused_host="example.com")])
+    booted = Booted(boot=boot, sight=site({"a": []}, a={}))
+    assert "port 80 closed" in [one.key for one in after_boot([site({"a": [80]}, a={})], boot, booted)]
 
 
 statuses = st.lists(st.sampled_from([0, 200, 301, 403, 404, 502]), min_size=1, max_size=2)
@@ -213,6 +263,8 @@ def test_paths_and_words_come_from_settings_but_not_from_comments():
     text = 'location /ws/ { # see\nProxyPass "/api" http://10.0.0.3:8000/v1\n'
     text += "# location /old\nlocation ~ ^/img/(.*) web1;"
     assert paths_in(text) == ["/ws/", "/api", "/img/"]
+    routes = "<Location /admin>\nlocation ~ ^/(api|internal)/ {\nPathPrefix(`/v2`)"
+    assert paths_in(routes) == ["/admin", "/v2", "/api/", "/internal/"]
     assert words_in(text, ["web1", "web"]) == ["web1", "10.0.0.3", "8000"]
 
 
@@ -223,8 +275,8 @@ def test_paths_and_words_come_from_settings_but_not_from_comments():
     )
 )
 def test_only_plain_paths_of_the_same_server_are_followed(targets):
-    paths = list(own_paths(Server("10.0.0.1", 80, False, "shop"), "/b/", [*targets, "c?x=1"]))
-    assert paths[-1] == "/b/c"
+    paths = list(own_paths(Server("10.0.0.1", 80, False, "shop"), "/b/", [*targets, "c.js?x=1", "d?x=1"]))
+    assert paths[-1] == "/b/c.js"
     assert all(path.startswith("/") and path.isascii() and " " not in path and path != "/a" for path in paths)
 
 
@@ -268,6 +320,16 @@ def test_a_later_stage_adds_a_problem_that_was_only_shown_before():
 def test_without_a_difference_the_answer_is_one_line():
     result = result_with(Difference(grade=Grade.OF_BASE, subject="boot", title="redis does not run"))
     assert (list(words.first_rows(result)), list(words.other_rows(result))) == ([], [])
+
+
+def test_a_secret_with_the_name_of_a_host_in_it_is_hidden():
+    secret = "postgres://app:Hunter2Secret99@db1.example.org/app"
+    said = []
+    own = findings.Findings(
+        result_with(), ["db1.example.org", "db2.example.org"], said.append, lambda: [secret]
+    )
+    own.add([Difference(grade=Grade.PROBLEM, subject="deployment", title=f"Create {secret}")])
+    assert said and "Hunter2" not in said[0]
 
 
 def test_a_hosts_text_stays_text():
