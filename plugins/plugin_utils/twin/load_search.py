@@ -168,7 +168,7 @@ def redirects_of(
 ) -> dict[str, list[tuple[int, int]]]:
     """Return the outer and the inner port of each redirect, by the fixed and floating addresses."""
     answers = ask_all(
-        [hosts.by_name[name] for name in site_map.running],
+        [hosts.by_name[name] for name in site_map.running if name in addresses],
         lambda host: host.ask("redirected_ports", {"address": addresses[host.name]}),
     )
     redirects: dict[str, list[tuple[int, int]]] = {}

@@ -25,6 +25,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.project import 
 from ansible_collections.foundation.testbed.tests.support.planted_changes import (
     NGINX,
     commit_all,
+    edit,
     git,
     plant,
     write_repository,
@@ -126,6 +127,9 @@ class Packages(http.server.SimpleHTTPRequestHandler):
     def translate_path(self, path):
         return super().translate_path(urlsplit(path).path)
 
+    def log_message(self, *_arguments):
+        pass
+
 
 def publish(folder, version, key):
     """Publish a server that reads its port from a `key` of /etc/shop.conf."""
@@ -162,12 +166,13 @@ def write_shop(folder):
     (folder / "hosts").write_text("[app]\napp1 ansible_host=10.104.0.11\n")
     (folder / "site.yml").write_text(yaml.safe_dump([{"hosts": "all", "tasks": tasks}]))
     call(folder, "new", "site", "--inventory", "hosts", "--playbook", "site.yml")
-    assert SOURCE in (folder / "inventories/site/cluster.yml").read_text()
+    call(folder, "up", status=2)  # builds the images, for which the proxy of this test has no packages
+    call(folder, "down")
+    edit(folder, [("inventories/site/cluster.yml", "twin:\n", f"twin:\n  downloads: [{SOURCE}]\n")])
     commit_all(folder)
     return folder
 
 
-@pytest.mark.usefixtures("site")
 def test_a_newer_package_that_breaks_its_settings_is_found_with_a_base_from_the_cache(tmp_path, monkeypatch):
     shop = write_shop(tmp_path / "shop")
     publish(tmp_path / "apt", "1", "port")
