@@ -10,6 +10,7 @@ import time
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
@@ -51,6 +52,7 @@ from ..strategy.space import Space
 from ..strategy.subject import read_subject
 from ..twin import handover, unfinished, wear
 from ..twin.deployed_state import DeployedState
+from ..twin.deployed_units import DeployedUnits
 from ..twin.handover import Played
 from ..twin.inputs import stored
 from ..twin.logins import login_port
@@ -101,6 +103,7 @@ class DiffSteps:
             is_hopeless = self._follows_run and restorer.load_problem() and has_stayed_down(self._await_run())
             wait_s = 0.0 if is_hopeless else HEALTH_AFTER_PLAYBOOKS_S
             problems, failures = check_deployment(self._action, restorer, wait_s)
+            self._forget_removed_hosts()
             sight = self._look(hosts, is_patient=not problems)
             sight.missing_programs = [] if problems else self._missing_programs(hosts)
         sight.failed_units = failures
@@ -109,6 +112,19 @@ class DiffSteps:
         record = Checked(sight=sight, origins=read_origins(self.paths.home), read_files=read_files)
         handover.hand_over(self._folder, record)
         return not problems
+
+    def _forget_removed_hosts(self) -> None:
+        """Keep the hosts that only the base plays out of the tiers. Their units go on running."""
+        units = DeployedUnits.read(self.paths.home)
+        units.hosts = {name: own for name, own in units.hosts.items() if name in self._playing}
+        units.write(self.paths.home)
+
+    @cached_property
+    def _playing(self) -> dict[str, str]:
+        """The addresses of the hosts that this revision's inventory has."""
+        inputs = stored(self.paths.secrets)
+        nodes = self.cluster.nodes
+        return {name: nodes[name] for name in nodes if not inputs or name in inputs.inventory.hosts}
 
     def _await_run(self) -> UnderLoad:
         """Return the run in which the site was deployed, once it has ended. This process dies with it."""
@@ -214,11 +230,7 @@ class DiffSteps:
         cluster = self.cluster
         inputs = stored(self.paths.secrets)
         names, paths = names_and_paths([load.request for load in loads_of(cluster) if load.request])
-        playing = {
-            name: address
-            for name, address in cluster.nodes.items()
-            if not inputs or name in inputs.inventory.hosts
-        }
+        playing = self._playing
         return Looker(
             hosts,
             self.paths,

@@ -113,6 +113,7 @@ class DiffRun:
             self.cache.save(base.key)
         if old.read_files or fresh.read_files:  # else a failure has kept the playbooks from the rest
             read = {*base.checked.read_files, *old.read_files, *fresh.read_files}
+            read.update(self.revisions.edited_inventories)
             findings.add(unexercised(self.revisions.edited, read, [*old.tasks, *fresh.tasks]))
         if self.upgrades:
             findings.add([self._age_of(base)])

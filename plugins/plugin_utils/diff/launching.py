@@ -16,7 +16,6 @@ from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
 
 from ..engine.hosts import Hosts
 from ..twin import handover
@@ -85,10 +84,13 @@ class ChangeLauncher:
         playbooks = ["diff_deploy", "diff_check"] if self.request.looks_again else ["diff_deploy"]
         command = playbook_command(self.inventory, playbooks, {})
         with (self.folder / LOG).open("ab") as log:
-            streams: dict[str, Any] = {"stdin": subprocess.DEVNULL, "stdout": log, "stderr": log}
-            self.child = child = self.starter.submit(
-                subprocess.Popen, command, cwd=project, **streams
-            ).result()
+
+            def start() -> subprocess.Popen[bytes]:
+                return subprocess.Popen(
+                    command, cwd=project, stdin=subprocess.DEVNULL, stdout=log, stderr=log
+                )
+
+            self.child = child = self.starter.submit(start).result()
         while child.poll() is None and not handover.take(self.folder, Played):
             if must_stop():
                 end_process(child)

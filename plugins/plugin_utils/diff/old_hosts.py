@@ -96,6 +96,7 @@ class OldHosts:
                 self.tasks = deployment.played.tasks
                 self.sights_of_base = [deployment.before]
                 if deployment.played.status or is_alone or not is_undecided(deployment.run):
+                    run = deployment.run
                     examined = self._examine(step, deployment)
                     break
                 step.stop()
@@ -105,7 +106,7 @@ class OldHosts:
         self.has_looked.set()
         if examined.blame:
             self._run_cells(examined.cells, examined.blame)
-        self._blame_unless_of_base(examined.suspected, deployment.run)
+        self._blame_unless_of_base(examined.suspected, run)
 
     def _say(self, words: str) -> None:
         self.findings.doing["old hosts"] = words

@@ -82,6 +82,14 @@ class Revisions:
         return any(path.is_relative_to(project / name) for name in (".testbed-schemas", "scenarios"))
 
     @property
+    def edited_inventories(self) -> list[str]:
+        """Those of the `edited` files that are part of an inventory, which is read outside the seal."""
+        given = self._cluster["twin"]["inventories"]
+        folder = self.sources.top / self.folder
+        inventories = [Path(os.path.relpath(folder / name, folder)) for name in given]
+        return [name for name in self.edited if any(map(Path(name).is_relative_to, inventories))]
+
+    @property
     def acceptances(self) -> dict[str, str]:
         """The differences that the change accepts. A `system.yml` that is not committed is all new."""
         is_known = self.sources.is_in_base(self.system_file)

@@ -19,6 +19,7 @@ import subprocess
 import textwrap
 from dataclasses import dataclass, field
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
@@ -165,7 +166,9 @@ def repository(tmp_path, monkeypatch):
     shared.mkdir()
     monkeypatch.setattr(entering, "INSIDE", shared)
     monkeypatch.setattr(
-        Deployment, "_opened", lambda self, *_: contextlib.nullcontext((OpenSeal(self.paths, shared), None))
+        Deployment,
+        "_opened",
+        lambda self, *_: contextlib.nullcontext((OpenSeal(self.paths, shared), SimpleNamespace(refusals=[]))),
     )
     write(tmp_path / "site", {"ansible.cfg": SETTINGS, "pass.txt": PASSWORD})
     return Repository(tmp_path / "site")
