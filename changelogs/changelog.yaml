@@ -1691,3 +1691,35 @@ releases:
       - python-3.15.yml
       - release.yml
     release_date: '2027-01-08'
+  0.38.0:
+    changes:
+      breaking_changes:
+        - The GitHub Action refuses ``pull_request_target``, and gives a fork's code
+          none of the job's variables. Use the event ``pull_request``.
+      bugfixes:
+        - A job fails if a command that it gives to a program such as ``flock`` or
+          ``find -exec`` is not found.
+        - Lines of one cron table with the same command count as one schedule when
+          a certificate's renewals are judged.
+        - The GitHub Action loads the kernel modules that a twin with containers needs.
+      major_changes:
+        - '``testbed diff`` finds out whether a change to a twin''s repository is
+          safe to deploy. With ``--upgrade``, it tries newer packages.'
+      minor_changes:
+        - A grid confirms a failure with one repeat if that has the same named cause.
+        - The GitHub Action runs ``testbed diff`` on a pull request, and keeps its
+          base in the cache with the input ``cache-key``.
+      release_summary: '``testbed diff`` judges a change before it is merged.'
+    fragments:
+      - diff.yml
+      - grid.yml
+      - jobs.yml
+      - summary.yml
+    modules:
+      - description: Find out whether a change to a twin's repository is safe to deploy
+        name: diff
+        namespace: ''
+      - description: Take one step of a diff (internal)
+        name: diff_step
+        namespace: ''
+    release_date: '2027-01-08'
