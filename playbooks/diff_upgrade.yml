@@ -1,7 +1,7 @@
 ---
 # `testbed diff --upgrade` runs this playbook with the user's Ansible, which may be an old one.
 - name: Upgrade the packages, one host at a time
-  hosts: "{{ testbed_hosts }}"
+  hosts: "{{ testbed_hosts | default([]) }}"
   become: true
   serial: 1
   gather_facts: false
