@@ -4,24 +4,31 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 from typing import Any
 
 from ansible.utils.display import Display
 
 from ..module_utils.faults._process_words import unit as full_unit_name
+from ..module_utils.words import listed
 from ..plugin_utils.ansible_adapter.connections import connected
 from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
 from ..plugin_utils.ansible_adapter.twin_action import TwinAction
+from ..plugin_utils.cluster.stand_ins import MAX_NOTIFIED_HOSTS
 from ..plugin_utils.inputs.fields import short_name
 from ..plugin_utils.system.systems import all_systems
 from ..plugin_utils.system.tiers import tier_places
 from ..plugin_utils.twin import units_key
 from ..plugin_utils.twin.absent_hosts import AbsentHosts
 from ..plugin_utils.twin.call_watch import watching_calls, with_stored_calls
+from ..plugin_utils.twin.host_lists import NOTIFICATIONS, with_host
 from ..plugin_utils.twin.inputs import stored
 from ..plugin_utils.twin.load_search import LoadSearch
+from ..plugin_utils.twin.monitoring.reach import Reach
+from ..plugin_utils.twin.monitoring.servers import called_hosts
 from ..plugin_utils.twin.open_line import (
     OPEN_LOAD,
     OPEN_STORES,
@@ -70,6 +77,7 @@ class ActionModule(TwinAction):
             if candidates:  # systemd lists no unit that is disabled and stopped
                 surveys = survey_hosts(hosts.by_name.values(), candidates)
             listed_units = {name: list(host.settings.units) for name, host in hosts.by_name.items()}
+            called = called_hosts(hosts.by_name, {name: survey.services for name, survey in surveys.items()})
         has_changed = False
         for system in cluster.system_names():
             file = all_systems()[system] / "system.yml"
@@ -99,10 +107,29 @@ class ActionModule(TwinAction):
         ):
             Display().display(f"units     {sentence}")
         ordered = standing_in_of(self.lab, self.paths, self.variables).ordered_names()
+        is_first_up = has_changed
+        has_changed |= self._propose_stand_ins(Reach(self.lab.site, ordered).lacking(called), is_first_up)
         for system in cluster.system_names():
             own_units = {host: listed_units[host] for host in cluster.members(system)}
             has_changed |= self._propose_load(system, own_units, surveys, ordered)
         return {"changed": has_changed}
+
+    def _propose_stand_ins(self, hosts: Sequence[str], may_write: bool) -> bool:
+        """Name the hosts that the monitoring calls in vain. Returns whether it has listed them."""
+        if not hosts:
+            return False
+        calls = f"alerts    The monitoring calls {listed(hosts)}."
+        key = f"{'.'.join(NOTIFICATIONS)} in {self.lab.file}"
+        if may_write and len(hosts) + len(self.lab.site.twin.stand_ins.notifications) <= MAX_NOTIFIED_HOSTS:
+            with contextlib.suppress(OSError, ValueError):
+                content = Path(self.lab.file).read_bytes()
+                for host in hosts:
+                    content = with_host(content, NOTIFICATIONS, host)
+                replace_content(Path(self.lab.file), content)
+                Display().display(f"{calls} From the next deployment on, the twin answers: {key}.")
+                return True
+        Display().display(f"{calls} To let the twin answer, add that to {key}.")
+        return False
 
     def _propose_load(
         self, system: str, units: Mapping[str, list[str]], surveys: Mapping[str, Survey], ordered: list[str]

@@ -18,6 +18,8 @@ REDEPLOYS = "redeploys"
 JOBS = "jobs"
 CERTIFICATES = "certificates"
 REPLACEMENT = "replacement"
+ALERTS = "alerts"
+OVERLOAD = "overload"
 CRASHES = "crashes"
 PAUSES = "pauses"
 FROM_PEERS = "from peers"
@@ -117,11 +119,12 @@ class Cell(Variant):
 class RehearsalCell(Cell):
     """A column that the controller carries out, for as long as it needs. Its `kind` is also its `part`.
 
-    `happened` has its words in the past tense.
+    `happened` has its words in the past tense. If it `takes_site_down` on purpose, only its own items count.
     """
 
     kind: str = ""
     happened: str = ""
+    takes_site_down: bool = False
 
 
 def levels(key: str, *values: Any, **same: Any) -> list[Keys]:

@@ -13,7 +13,7 @@ from .values import quoted
 # Increase this when an earlier release would misread a record, and add a step in plugin_utils/migrations.
 FORMAT = 2
 # The same for campaigns, their episodes and their findings, which began with format 2.
-CAMPAIGN_FORMAT = 18
+CAMPAIGN_FORMAT = 19
 
 
 class UnknownFormat(ValueError):

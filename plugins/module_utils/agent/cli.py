@@ -83,6 +83,7 @@ VERBS: dict[str, Callable[..., Any]] = {
     "resume": lambda folder: part("runner").main(folder, resumed=True),
     "load": lambda folder, generator: part("generator").generate(folder, generator),
     "monitor": monitor,
+    "surge": lambda *words: part("overloading").surge(*words),
     "container": lambda verb: import_module("..oci.life", __package__).main(verb),
     "container-boot": lambda: part("container_boot").main(),
     "enter": lambda *words: import_module("..oci.entering", __package__).main(*words),

@@ -32,6 +32,7 @@ from . import heal as healing
 from . import preflight as checks
 from .ad_hoc import fault, ledger
 from .boot_facts import after_boot
+from .breakdown import break_units, end_breakdown, unplug_host
 from .certificate_files import find_certificates, replace_certificates
 from .checking import acknowledged, ask_checks
 from .claim import NodeBusy, claimed
@@ -45,12 +46,15 @@ from .host_contents import errors_about, host_contents, restart_outdated
 from .install import install
 from .job_tasks import job_gap, job_state, list_jobs, restart_unit, start_job, stop_job
 from .ledger import AFTER_LOAD, ASKED_AGAIN
+from .monitor_access import ask_monitor, cover_monitor_files, read_monitor_files, uncover_monitor_files
+from .overloading import start_surge, strain, surge_state
 from .page_answers import ask_pages
 from .page_samples import sample_pages
 from .port_probes import probe_ports, served_names
 from .problems import TaskFailed
 from .recover import ledger_of, read_program
 from .served_certificates import served_certificates
+from .site_monitors import find_monitors, notified_hosts
 from .site_survey import survey
 from .site_tasks import addresses, look, restore_folders, start_site, try_load, wake_units
 from .sleeping_loops import end_sleeps, find_loops
@@ -442,7 +446,11 @@ OF_A_TWIN = (
 OF_A_DIFF = (host_contents, ask_pages, errors_about, restart_outdated)
 OF_A_REHEARSAL = (
     list_jobs, start_job, job_state, stop_job, find_certificates, replace_certificates, served_certificates,
-    restart_unit, ask_server, job_gap, find_loops, end_sleeps,
+    restart_unit, ask_server, job_gap, find_loops, end_sleeps, start_surge, surge_state, strain,
+)  # fmt: skip
+OF_ALERTS = (
+    find_monitors, notified_hosts, ask_monitor, read_monitor_files, cover_monitor_files,
+    uncover_monitor_files, break_units, unplug_host, end_breakdown,
 )  # fmt: skip
 OF_A_RUN = (
     keep_variables, preflight, update, stage, arm, progress, end_load, ask_state, acknowledged, ask_checks,
@@ -455,6 +463,7 @@ TASKS: dict[str, Callable[..., Answer]] = {
         *OF_A_TWIN,
         *OF_A_DIFF,
         *OF_A_REHEARSAL,
+        *OF_ALERTS,
         *OF_A_RUN,
         *AD_HOC,
         heal,

@@ -19,12 +19,17 @@ def drop_in_text(marker: Path) -> str:
     return f"[Unit]\nConditionPathExists=!{marker}\n"
 
 
-def ban(name: str, units: Iterable[str], marker: Path) -> None:
-    """Prevent units from starting; systemd takes some 200 ms to load that."""
+def failing_text(marker: Path) -> str:
+    """Return the drop-in that makes each start of a unit fail while a marker exists."""
+    return f"[Service]\nExecStartPre=+/usr/bin/test ! -e {marker}\n"
+
+
+def ban(name: str, units: Iterable[str], text: str) -> None:
+    """Give units a drop-in that keeps them down; systemd takes some 200 ms to load that."""
     for unit in units:
         path = _path(name, unit)
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(drop_in_text(marker), encoding="utf-8")
+        path.write_text(text, encoding="utf-8")
     service_units.systemctl("daemon-reload")
 
 

@@ -12,8 +12,10 @@ from typing import Any, ClassVar, Optional
 from ..cluster_view import ClusterView
 from ..fault import NETWORK, UNIT, Context, Row, Targets
 from ..fault_variant import (
+    ALERTS,
     CERTIFICATES,
     JOBS,
+    OVERLOAD,
     RARELY,
     REDEPLOYS,
     REPLACEMENT,
@@ -23,8 +25,9 @@ from ..fault_variant import (
     Variant,
 )
 from ..mistake import Mistake
-from ..values import Parameter, flag, name, not_among
+from ..values import Parameter, flag, many, name, not_among
 from . import _action_commands as commands
+from ._process_words import unit
 from ._with_helper import WithHelper, end_helper
 from .process import ProcessFault
 
@@ -90,6 +93,9 @@ class Action(WithHelper):
         "twice": Parameter(
             flag, "Only for a playbook: runs it a second time if it has changed something. Default: `false`"
         ),
+        "unit": Parameter(
+            many(unit), "Only for `rehearse_alerts`: the services that break down. Default: all of the nodes'"
+        ),
     }
     cells: ClassVar[Sequence[Cell]] = (
         Cell(
@@ -110,6 +116,16 @@ class Action(WithHelper):
             REPLACEMENT, "replaced", "{nodes} replaced", happened="{nodes} {were} replaced", place=42,
             meaning="the host gets an empty disk, the playbooks run, and any backup is restored",
             on_all_hosts=False,
+        ),
+        rehearsal(
+            ALERTS, "alerted", "a breakdown on {nodes}", happened="a service broke down on {nodes}", place=43,
+            meaning="the service breaks down on all its hosts, and then one host is lost; who is told?",
+            on_all_hosts=False, takes_site_down=True,
+        ),
+        rehearsal(
+            OVERLOAD, "overloaded", "the site is overloaded", happened="the site was overloaded", place=44,
+            meaning="the load rises until the site fails, and the site must then recover by itself",
+            takes_site_down=True,
         ),
     )  # fmt: skip
     survives_reboot: ClassVar[bool] = True
@@ -137,6 +153,10 @@ class Action(WithHelper):
         if params["name"] not in owners:
             raise not_among("name", params["name"], owners, ", the actions in system.yml")
         declared = cluster.actions[owners[params["name"]]][params["name"]]
+        if "unit" in params and declared.get("rehearsal") != ALERTS:
+            raise Mistake(
+                "unit", given=f"for {params['name']}", allowed=f"only for {rehearsing_action(ALERTS)}"
+            )
         if "playbook" in declared:
             title = " ".join(PurePosixPath(file).name for file in declared["playbook"])
             return {**params, "of": owners[params["name"]], "playbook": title}

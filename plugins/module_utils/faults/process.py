@@ -398,7 +398,7 @@ class ProcessFault(Fault):
             if not there:
                 return
             if self.bans:
-                _start_ban.ban(self.name, self.before, self.marker)
+                _start_ban.ban(self.name, self.before, _start_ban.drop_in_text(self.marker))
             # Kill what systemd restarted before it was told to stop the units.
             if self.action == "kill" and self.hits.send(signal.SIGKILL, self._still_at_work()):
                 service_units.systemctl("stop", "--no-block", "--", *self.before)

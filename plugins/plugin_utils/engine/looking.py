@@ -12,16 +12,26 @@ from pydantic import TypeAdapter, ValidationError
 
 from ...module_utils.cluster_view import ClusterView
 from ..records.plan import Plan
-from ..records.site_map import Needs, SiteMap
+from ..records.site_map import MAX_ENTRIES, Monitor, Monitors, Needs, SiteMap
 from ..site_map.building import Addresses, join_looks, under_load
 from ..site_map.looks import Look
 from .answers import problem_of
-from .hosts import Hosts
+from .hosts import Host, Hosts
 from .trying_load import LoadTry, loads_of
 
 WINDOW_S = 3.0
 """For how long flows are counted, and for how long a connection must stay open to be a link."""
 ANSWER_S = 60.0
+
+
+def monitors_on(host: Host, units: Sequence[str]) -> list[Monitor]:
+    """Return the monitors in some units of a host; raises ValueError if it does not tell them."""
+    answer = host.ask_in_turn("find_monitors", {"units": list(units)}, ANSWER_S)
+    try:
+        monitors = TypeAdapter(Monitors).validate_python(answer.get("monitors"))
+    except ValidationError:
+        raise ValueError(problem_of(answer) or "its answer has an unexpected form") from None
+    return [monitor.model_copy(update={"host": host.name}) for monitor in monitors]
 
 
 @dataclass(frozen=True)
@@ -85,6 +95,20 @@ class Cartographer:
         with ThreadPoolExecutor(len(self.nodes) or 1) as pool:
             answers = zip(self.nodes, pool.map(ask, self.nodes), strict=True)
             return {name: needs for name, needs in answers if needs}
+
+    def add_monitors(self, site_map: SiteMap) -> None:
+        """Add the monitors of all hosts to a map. A host that does not tell them is among its problems."""
+
+        def ask(host: Host) -> list[Monitor]:
+            try:
+                return monitors_on(host, host.settings.units)
+            except ValueError as error:
+                site_map.problems.setdefault(host.name, str(error))
+                return []
+
+        with ThreadPoolExecutor(len(self.nodes) or 1) as pool:
+            found = pool.map(ask, (self.hosts.by_name[name] for name in self.nodes))
+            site_map.monitors = [monitor for own in found for monitor in own][:MAX_ENTRIES]
 
     def _join(self, answers: Mapping[str, Look | str]) -> SiteMap:
         of_nodes = {name: answers[name] for name in self.nodes}

@@ -98,4 +98,5 @@ class _Watcher:
         if self._calm and self._run.state.watches == "map" and has_only_users:
             self._maps.loaded = self._with_load(self._calm, self._calm_s)
             self._maps.loaded.needs = self._cartographer.needs()
+            self._cartographer.add_monitors(self._maps.loaded)
             self._maps.write(self._run.folder)

@@ -12,13 +12,13 @@ from dataclasses import replace
 
 from ...module_utils.load.early_end import NOTICE_S
 from ...module_utils.services import PeerGroup, short_name
-from ..judge.abort import Sample
+from ..judge.abort import Sample, window
 from ..records.early_ends import EarlyEnds
 from ..records.plan_site import CALM_S, LEAST_TAIL_S, PlannedServingAgain
 from ..records.site_map import Return, RunMaps, SiteMap
 from ..site_map.wholeness import differences, stopped_units
 from .beside import beside
-from .decided import serves_again
+from .decided import SERVING_S, serves_again
 from .following import latest_sample
 from .hosts import Hosts
 from .looking import Cartographer
@@ -76,12 +76,24 @@ class Serving:
         self._run = run
         self._samples: list[Sample] = []
 
-    def has_served_since(self, from_s: float) -> bool:
-        """Return whether the requests of the last seconds have succeeded, all of them after some time."""
-        plan = self._run.plan
+    def _take_sample(self) -> None:
         sample = latest_sample(self._run)
         if not self._samples or sample["t_s"] > self._samples[-1]["t_s"]:
             self._samples.append(sample)
+
+    def is_down(self) -> bool:
+        """Return whether too many requests of the last seconds have had no answer, however slow."""
+        self._take_sample()
+        recent = window(self._samples, SERVING_S)
+        if not recent:
+            return False
+        sent, answered = (recent[-1][name] - recent[0][name] for name in ("sent", "answered"))
+        return bool(answered <= (1 - self._run.plan.outage.failing) * sent)
+
+    def has_served_since(self, from_s: float) -> bool:
+        """Return whether the requests of the last seconds have succeeded, all of them after some time."""
+        plan = self._run.plan
+        self._take_sample()
         if self._run.now_s() < from_s + CALM_S:
             return False
         return serves_again(

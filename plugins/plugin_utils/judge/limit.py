@@ -48,7 +48,8 @@ def highest_rate(evidence: Evidence) -> Measurement:
 
 def _steps(evidence: Evidence, limit: PlannedCriterion) -> Iterator[LoadStep]:
     plan = evidence.plan
-    parts, late = [part for part, _hosts in plan.workloads()], late_seconds(plan, evidence.records)
+    parts = [part for part, _hosts in plan.workloads() if not part.only_data]
+    late = late_seconds(plan, evidence.records)
     levels = parts[0].levels
     for place in range(0, len(levels), 2):
         from_s, to_s = levels[place][0], levels[place + 1][0]

@@ -14,7 +14,7 @@ from typing import Any
 from ...module_utils.cluster_view import ClusterView
 from ...module_utils.fault import fault_class
 from ...module_utils.fault_variant import CERTIFICATES, REPLACEMENT
-from ...module_utils.faults.action import REDEPLOY
+from ...module_utils.faults.action import REDEPLOY, rehearsals
 from ..records.plan_criteria import FAILING_BACK_S, LONGEST_OUTAGE, UNSTATED_LIMIT_S
 from ..scenario.scenario import Scenario
 from .promises import exempt_units, is_application, promises_of, single_points
@@ -99,7 +99,12 @@ def _victims(fault: Fault) -> set[str]:
 
 def _should_harm_nothing(fault: Fault) -> bool:
     is_redeploy = "playbook" in fault and fault["params"].get("name") == REDEPLOY
-    return is_redeploy or _rehearsal_kind(fault) not in (None, REPLACEMENT)
+    return is_redeploy or (_rehearsal_kind(fault) not in (None, REPLACEMENT) and not _takes_site_down(fault))
+
+
+def _takes_site_down(fault: Fault) -> bool:
+    kind = _rehearsal_kind(fault)
+    return kind is not None and rehearsals()[kind].takes_site_down
 
 
 def _rehearsal_kind(fault: Fault) -> str | None:
@@ -110,7 +115,7 @@ def _may_cause_outage(fault: Fault, lone_hosts: Collection[str], system: str, cl
     """Return whether an outage is what the fault itself does, or the user has accepted one."""
     if _should_harm_nothing(fault):
         return False
-    if fault["type"] == "call" or len(cluster.layout(system).running) == 1:
+    if fault["type"] == "call" or _takes_site_down(fault) or len(cluster.layout(system).running) == 1:
         return True
     hosts = set(fault["targets"]) if "where" in fault else _victims(fault)
     if _rehearsal_kind(fault) == REPLACEMENT and not all(has_peers(host, system, cluster) for host in hosts):

@@ -33,9 +33,9 @@ def own_load_problems(scenario: Scenario, cluster: ClusterView) -> Iterator[Mist
     """Yield the keys of a scenario's `workload` that do not fit the load of `system.yml`."""
     workload = scenario.workload
     if not any(load.url for load in promises_of(scenario.system, cluster).users_loads):
-        if workload.rate is not None:
+        for key in sorted({"rate", "stages", "find_limit"} & workload.model_fields_set):
             yield Mistake(
-                "workload.rate", "given, but the load of system.yml is a command", allowed="with a URL"
+                f"workload.{key}", "given, but the load of system.yml is a command", allowed="with a URL"
             )
         return
     for key in sorted({"users", "think_time"} & workload.model_fields_set):
@@ -44,6 +44,12 @@ def own_load_problems(scenario: Scenario, cluster: ClusterView) -> Iterator[Mist
         yield Mistake(
             "workload.rate", given=f"{workload.rate:g}", allowed=f"from 1 to {MAX_URL_RATE} for a URL"
         )
+    for place, stage in enumerate(workload.stages):
+        if stage.rate is None or stage.rate > MAX_URL_RATE:
+            given = "users" if stage.rate is None else f"a rate of {stage.rate:g}"
+            yield Mistake(
+                f"workload.stages[{place}]", given=given, allowed=f"a rate up to {MAX_URL_RATE} for a URL"
+            )
     if workload.operation_timeout > MAX_URL_TIMEOUT_S:
         yield Mistake(
             "workload.operation_timeout",
@@ -73,7 +79,9 @@ def own_load(scenario: Scenario, cluster: ClusterView) -> list[dict[str, Any]]:
 def _url_load(name: str, load: OwnLoad, scenario: Scenario, cluster: ClusterView) -> Iterator[dict[str, Any]]:
     """Yield a generator for each host of a load and each kind of connection. They share its rate evenly."""
     workload = scenario.workload
-    requested = load.usual_rate if load.only_data else workload.rate or load.usual_rate
+    requested_levels = _levels(load, scenario)
+    levels = [[at_s, min(level, cluster.max_rate)] for at_s, level in requested_levels]
+    requested = max(level for _at_s, level in requested_levels)
     rate = min(requested, cluster.max_rate)
     slow_s = max(outage_of(scenario, cluster).slow_s, 1.0)
     given_timeout_s = load.timeout
@@ -90,7 +98,7 @@ def _url_load(name: str, load: OwnLoad, scenario: Scenario, cluster: ClusterView
             "index": index,
             "generators": len(shares),
             "closed": False,
-            "levels": [[0.0, rate], [scenario.duration, rate]],
+            "levels": levels,
             "requested_peak": requested,
             "operation_timeout_s": max(timeout_s, cluster.min_operation_timeout_s),
             "requested_timeout_s": timeout_s,
@@ -109,6 +117,15 @@ def _url_load(name: str, load: OwnLoad, scenario: Scenario, cluster: ClusterView
             # So many carry the rate as long as no request is slow.
             clients["connections"] = min(max(math.ceil(rate / len(shares) * slow_s), MIN_POOL), MAX_POOL)
         yield {**generator, **own, "clients": [clients]}
+
+
+def _levels(load: OwnLoad, scenario: Scenario) -> list[list[float]]:
+    """Return the rate of a URL over time. A load that only checks data keeps its own."""
+    workload = scenario.workload
+    if (workload.stages or workload.find_limit) and not load.only_data:
+        return workload.levels(scenario.duration, highest=MAX_URL_RATE)
+    rate = load.usual_rate if load.only_data else workload.rate or load.usual_rate
+    return [[0.0, rate], [scenario.duration, rate]]
 
 
 def _command_load(own: OwnLoad | None, hosts: list[str], scenario: Scenario) -> list[dict[str, Any]]:

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ...module_utils.cluster_view import ClusterView
-from ...module_utils.fault_variant import CERTIFICATES, REPLACEMENT
+from ...module_utils.fault_variant import ALERTS, CERTIFICATES, REPLACEMENT
 from ...module_utils.faults.action import REDEPLOY
 from ...module_utils.mistake import Mistake
 from ...module_utils.values import not_among
@@ -38,6 +38,10 @@ def rehearsal_fault(
     targets = cluster.members(system)
     if kind == REPLACEMENT:
         targets = _replaced_hosts(condition, system, cluster)
+    elif kind == ALERTS:
+        targets = _named_hosts(condition, system, cluster)
+        for host in targets:
+            cluster.require_units(host, condition.params.get("unit") or ())
     elif condition.nodes is not None:
         raise Mistake(
             "nodes", given=f"for {condition.params['name']}", allowed="none, as all hosts take part"
@@ -46,13 +50,18 @@ def rehearsal_fault(
     return fault | {"targets": targets, "rehearsal": declared_rehearsal(kind, system, targets[0], cluster)}
 
 
-def _replaced_hosts(condition: Condition, system: str, cluster: ClusterView) -> list[str]:
+def _named_hosts(condition: Condition, system: str, cluster: ClusterView) -> list[str]:
     if not isinstance(condition.nodes, list):
         raise Mistake("nodes", given="no name", allowed="a host, such as [db1]")
     hosts = [str(node) for node in condition.nodes]
     for host in hosts:
         if host not in cluster.members(system):
             raise not_among("nodes", host, cluster.members(system))
+    return hosts
+
+
+def _replaced_hosts(condition: Condition, system: str, cluster: ClusterView) -> list[str]:
+    hosts = _named_hosts(condition, system, cluster)
     are_of_one_tier = any(len(set(hosts) & set(tier.nodes)) > 1 for tier in cluster.layout(system).services)
     may_go_together = all(needs_only_playbooks(host, system, cluster) for host in hosts)
     if len(hosts) > 1 and (are_of_one_tier or not may_go_together):
@@ -77,6 +86,8 @@ def declared_rehearsal(kind: str, system: str, host: str, cluster: ClusterView) 
     rehearse = promises_of(system, cluster).rehearse or Rehearse()
     if kind == CERTIFICATES and rehearse.renew:
         return {"kind": kind, "renew": _step(rehearse.renew, system, host, cluster)}
+    if kind == ALERTS and rehearse.alerts_within_s:
+        return {"kind": kind, "within_s": rehearse.alerts_within_s}
     if kind != REPLACEMENT:
         return {"kind": kind}
     own = replacements(system, cluster).get(host, Replacement())
@@ -105,7 +116,8 @@ def _step(step: StepCommand | PlaybookAction, system: str, host: str, cluster: C
 
 def time_limit_s(rehearsal: Entry) -> float:
     """Return for how long a rehearsal may go on."""
-    return OWN_TIME_S + sum(float(rehearsal[name]["limit_s"]) for name in STEPS if name in rehearsal)
+    steps_s = sum(float(rehearsal[name]["limit_s"]) for name in STEPS if name in rehearsal)
+    return OWN_TIME_S + steps_s + 2 * float(rehearsal.get("within_s", 0.0))  # it may wait for two faults
 
 
 def undeclared_rehearsals(plan: Plan, cluster: ClusterView) -> Iterator[Mistake]:

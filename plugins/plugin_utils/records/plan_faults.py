@@ -65,6 +65,8 @@ class PlannedRehearsal(Strict):
     deploy: PlannedStep | None = None
     restore: PlannedStep | None = None
     kept_folder: str = ""
+    within_s: Seconds | None = None
+    """How long an alert may take, if the user has said so."""
     is_promised: bool = True
     """Whether the site must end as it began. If not, the peers of a replaced host may refuse it."""
 

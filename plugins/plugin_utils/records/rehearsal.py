@@ -80,6 +80,8 @@ class Rehearsal(BaseModel):
     """The new host, if it has not rejoined its peers. Its item says why, and the others are judged."""
     lacks_host: bool = False
     """Whether the twin has kept a host without peers from being set up, so that the site cannot be judged."""
+    took_site_down: bool = False
+    """Whether it has caused an outage on purpose. Its items then say all that is judged."""
 
     def having(self, *statuses: Status) -> list[Item]:
         """Return the items with one of these statuses."""

@@ -85,6 +85,18 @@ class UnitPrograms(BaseModel):
     companions: Ages = {}
 
 
+class Monitor(BaseModel, frozen=True):
+    """A program in a unit that can tell people of a failure, or a unit with `OnFailure=`."""
+
+    host: Text = ""
+    unit: Text
+    program: Text
+    pid: Annotated[int, Field(ge=0, lt=2**31, exclude=True)] = 0
+
+
+Monitors = Annotated[list[Monitor], Field(max_length=MAX_ENTRIES)]
+
+
 class SiteMap(BaseModel):
     """Who listens, and who calls whom."""
 
@@ -102,6 +114,8 @@ class SiteMap(BaseModel):
     """By host, its range of random ports, if that begins lower than by default."""
     needs: dict[Text, Needs] = {}
     """Those of each host that has told them. Only a map under load has any."""
+    monitors: Monitors = []
+    """Only a map under load has any."""
     has_load: bool = False
     """Whether enough requests have succeeded to show their way."""
     problems: dict[Text, Text] = {}

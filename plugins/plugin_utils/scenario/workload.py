@@ -158,7 +158,15 @@ class LimitSearch(HandWritten):
 
 
 WITH_LOCUST = ("locustfile", "users", "stages", "generators", "operation_timeout", "minimum_operations")
-WITH_COMMAND = ("rate", "users", "think_time", "operation_timeout", "minimum_operations")
+WITH_COMMAND = (
+    "rate",
+    "users",
+    "stages",
+    "find_limit",
+    "think_time",
+    "operation_timeout",
+    "minimum_operations",
+)
 STEPS, GROWTH = 20, 1.2
 """Number of steps of a search for the limit, and the factor from one rate to the next."""
 
@@ -247,10 +255,10 @@ class Workload(HandWritten):
         rates = [self.rate, *(stage.rate for stage in self.stages)]
         return self.find_limit is None and all(rate is None for rate in rates)
 
-    def levels(self, duration_s: float) -> list[list[float]]:
+    def levels(self, duration_s: float, highest: float = MOST) -> list[list[float]]:
         """Return the rate, or the number of users, as points `[seconds, level]` joined by straight lines."""
         if self.find_limit:
-            return _staircase(self.rate or MOST, duration_s)
+            return _staircase(self.rate or highest, duration_s)
         points = [[0.0, float((self.users if self.closed else self.rate) or 0)]]
         for stage in self.stages:
             points.append([points[-1][0] + stage.for_, stage.level])
@@ -268,7 +276,7 @@ class Workload(HandWritten):
 
     @model_validator(mode="after")
     def _one_loop(self) -> Workload:
-        if self.runs_commands:
+        if self.runs_commands and not (self.find_limit or self.stages):
             return self
         if self.find_limit and (self.stages or self.users is not None):
             raise Mistake("find_limit", given="together with users or stages", allowed="with rate, or alone")

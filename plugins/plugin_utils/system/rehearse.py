@@ -10,8 +10,8 @@ from typing import Annotated, Any, ClassVar
 from pydantic import BeforeValidator, Field, PlainValidator, model_validator
 
 from ...module_utils.mistake import Mistake
-from ...module_utils.values import flag, text
-from ..inputs.fields import AS_IT_IS
+from ...module_utils.values import flag, parse_duration, quoted, text
+from ..inputs.fields import AS_IT_IS, Duration
 from ..inputs.forms import also_takes
 from ..inputs.hand_written import HandWritten
 from ..inputs.validation import parse_part
@@ -19,6 +19,7 @@ from .actions import PlaybookAction
 from .commands import Command, ScriptLine, long_form
 
 MAX_TIERS = 100
+LONGEST_ALERT_S = 3600
 
 
 class StepCommand(Command):
@@ -87,6 +88,15 @@ def _none_if_false(given: Any) -> Any:
     return given
 
 
+def _flag_or_time(given: Any) -> bool | float:
+    with contextlib.suppress(ValueError):
+        return flag(given)
+    with contextlib.suppress(ValueError):
+        if 1 <= (within_s := parse_duration(given)) <= LONGEST_ALERT_S:
+            return within_s
+    raise Mistake(given=quoted(given), allowed="true, false, or a time from 1s to 1h, such as 5m")
+
+
 class Rehearse(HandWritten):
     """The cells of a twin's grid that rehearse what happens only at night, or rarely."""
 
@@ -102,6 +112,17 @@ class Rehearse(HandWritten):
         Annotated[dict[str, Replacement], Field(max_length=MAX_TIERS)] | None, BeforeValidator(_none_if_false)
     ] = Field(default={})
     """By tier or host, how one is replaced. A tier of several needs no entry. `false` replaces none."""
+    alerts: Annotated[bool | float, PlainValidator(_flag_or_time, json_schema_input_type=bool | Duration)] = (
+        True
+    )
+    """Whether someone must [be told of an outage](alerts.md), or within what time."""
+    overload: bool = True
+    """Whether the site must [recover from overload](rehearsals.md#overload)."""
+
+    @property
+    def alerts_within_s(self) -> float | None:
+        """How long an alert may take, if the user has said so."""
+        return None if isinstance(self.alerts, bool) else self.alerts
 
     @model_validator(mode="after")
     def _sound(self) -> Rehearse:

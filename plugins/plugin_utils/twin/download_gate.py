@@ -16,7 +16,7 @@ from pathlib import Path
 from ...module_utils.words import listed, printable
 from ..users_ansible.outcome import TaskResult
 from .downloads import DownloadRules, entry_for
-from .downloads_key import with_download
+from .host_lists import DOWNLOADS, with_host
 from .open_line import replace_content
 from .outside_hosts import ALSO_APIS, HostKind, kind_of, with_redirects
 from .passing.real_servers import leads_into_site
@@ -226,7 +226,7 @@ class DownloadGate:
         try:
             content = file.read_bytes()
             for entry in entries:
-                content = with_download(content, entry, place)
+                content = with_host(content, DOWNLOADS, entry, place)
             replace_content(file, content)
         except (OSError, ValueError) as error:
             reason = getattr(error, "strerror", None) or error

@@ -65,11 +65,17 @@ def is_outdated(entry: StoodIn, site: Site) -> bool:
     return entry.kind == "certificates" and not stand_ins.certificates
 
 
-def reported_entries(report: Report, site: Site, tasks: Sequence[TaskResult]) -> Iterator[StoodIn]:
-    """Yield the ordered names, and each notification with the task that ran meanwhile."""
+def callers_of(site: Site) -> dict[str, str]:
+    """Return who is behind each address from which a stand-in may be called."""
     callers = {str(gateway.ip): CONTROLLER for gateway in site.gateways}
     for name, host in site.hosts.items():
         callers |= {str(interface.ip): name for interface in host.interfaces.values()}
+    return callers
+
+
+def reported_entries(report: Report, site: Site, tasks: Sequence[TaskResult]) -> Iterator[StoodIn]:
+    """Yield the ordered names, and each notification with the task that ran meanwhile."""
+    callers = callers_of(site)
     for name, address in report.orders.items():
         yield StoodIn(kind="certificates", name=name, caller=callers.get(address, address))
     for notification in report.notifications:

@@ -131,7 +131,9 @@ def installing_script(settings: Settings, issuer: str, sources: Mapping[str, str
         f"  systemctl restart {NAME_SERVER_UNIT}",
         "fi",
         f"systemctl enable --quiet {SOCKET_FILE.name} {SERVICE_FILE.name}",
-        f"systemctl restart {SERVICE_FILE.name}",
+        f"systemctl stop {SERVICE_FILE.name}",
+        f"systemctl restart {SOCKET_FILE.name}",  # it may have other ports now
+        f"systemctl start {SERVICE_FILE.name}",
     )
 
 

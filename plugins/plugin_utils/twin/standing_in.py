@@ -27,7 +27,7 @@ from .authorities import Authorities, listed_authorities
 from .inputs import repository_texts
 from .inventory import SiteInventory
 from .logins import root_login
-from .stand_in_report import Attempt, Report, configured_entries, is_outdated, reported_entries
+from .stand_in_report import Attempt, Notification, Report, configured_entries, is_outdated, reported_entries
 from .stand_in_server.settings import CONTROL_PORT
 from .stand_in_setup import (
     SERVICE_FILE,
@@ -140,6 +140,10 @@ class StandingIn:
         report = Report(orders=orders, notifications=[])
         add_stood_in(self.paths.home, reported_entries(report, self.lab.site, []))
         return list(orders)
+
+    def notifications(self) -> list[Notification]:
+        """Return the latest messages that the notified hosts have got."""
+        return self._ask("report", START_S).notifications if self.lab.site.twin.stand_ins.has_server else []
 
     def check_challenges(self, seconds: float) -> bool:
         """Let the server really ask for challenges for some time; returns whether it can do that."""

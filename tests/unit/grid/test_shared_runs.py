@@ -124,6 +124,14 @@ def test_a_shared_run_with_any_doubt_passes_no_cell_and_fails_none(doubt):
     assert (grid.summary.verdict, grid.summary.findings, grid.summary.suspects) == ("pass", [], [])
 
 
+def test_a_company_that_was_too_large_to_start_in_time_is_halved():
+    def trouble(units):
+        late = {"inconclusive": "undecided", "reason": "Late.", "late_s": 1.2, "troubled_units": units[2:]}
+        return late if units == WORKERS else {}
+
+    assert [len(company) for company in companies(grid_of_workers(trouble))] == [12, 6, 6]
+
+
 def test_a_unit_that_the_fault_has_missed_runs_alone():
     def trouble(units):
         return {"units": dict.fromkeys(units[1:], UnitReturn())} if len(units) > 1 else {}

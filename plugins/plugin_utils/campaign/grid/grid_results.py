@@ -15,7 +15,7 @@ from ...records.spelling import ColumnTitle
 from ...strategy.cell_id import NO_FAULT, CellId
 from ...strategy.limits import MAX_CELLS, Amount, Count
 
-Table = Literal["units", "hosts", "connections", "site", "playbook", "calls"]
+Table = Literal["units", "hosts", "connections", "site", "playbook", "calls", "alerts", "load"]
 
 
 class CellState(StrEnum):

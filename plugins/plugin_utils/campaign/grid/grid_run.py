@@ -31,6 +31,7 @@ from . import failed_unit_cells
 from .cell_certificates import cell_certificates
 from .cell_progress import cell_records_name
 from .changes import mark_changes
+from .columns.alerted import why_no_alerts
 from .columns.cold_start import ColdStart
 from .display import grid_tables, one_screen
 from .display.grid_pace import wall_s, work_s
@@ -130,6 +131,8 @@ class GridRun(Runner[GridCampaign]):
             self._live.say("\n".join(grid.reach))
         if (added := len(grid.possible) - len(before.possible)) > 0:
             self._live.say(f"The map adds {counted(added, 'cell')}.")
+        if why := why_no_alerts(self._campaign.space):
+            self._say_once(why, why)
         self._show_news()
         for cell in self._summary.grid.cells:
             if cell.text and not cell.is_open and cell.id not in self._announced:
@@ -220,7 +223,8 @@ class GridRun(Runner[GridCampaign]):
         )
 
     def _notes(self) -> list[str]:
-        return list(self._campaign.space.subject.notes)
+        space = self._campaign.space
+        return [*space.subject.notes, *filter(None, [why_no_alerts(space)])]
 
     def _opening(self) -> list[str]:
         return [opening(self._campaign.space, self._summary, self._most_labs), *words.notes(self._summary)]

@@ -95,8 +95,8 @@ RULES = (
 
 
 def rules_for(rehearsal: Rehearsal | None) -> Sequence[ModuleType]:
-    """Return the rules that apply to a run. Those on the site do not if the twin has kept it incomplete."""
-    if rehearsal and rehearsal.lacks_host:
+    """Return the rules that apply to a run. Few do if the site was incomplete, or down on purpose."""
+    if rehearsal and (rehearsal.lacks_host or rehearsal.took_site_down):
         return (kernel_settings, stand_ins, ending, records, agent_reports, fault_proof, rehearsals)
     return RULES
 

@@ -38,8 +38,11 @@ def serve_https(context: ssl.SSLContext, respond: Responder, connection: socket.
         encrypted.unwrap()  # some clients take a close without TLS's own for an attack
 
 
-def server_context(issuer: Issuer, plays: Callable[[str], bool]) -> ssl.SSLContext:
-    """Return a context that has a certificate for each host that the server `plays`, and for no other."""
+def server_context(issuer: Issuer, plays: Callable[[str], bool], default_host: str = "") -> ssl.SSLContext:
+    """Return a context that has a certificate for each host that the server `plays`.
+
+    Any other client is refused, or gets that of the `default_host`.
+    """
 
     @lru_cache(maxsize=256)
     def context_of(host: str) -> ssl.SSLContext:
@@ -51,7 +54,8 @@ def server_context(issuer: Issuer, plays: Callable[[str], bool]) -> ssl.SSLConte
 
     def choose_certificate(connection: Any, name: str | None, _context: Any) -> int | None:
         host = _plain_host(name or "")
-        if not (host and plays(host)):
+        host = host if host and plays(host) else default_host
+        if not host:
             return ssl.ALERT_DESCRIPTION_UNRECOGNIZED_NAME
         connection.context = context_of(host)
         return None

@@ -16,16 +16,20 @@ from functools import partial
 from .authority import Issuer
 from .connections import TIMEOUT_S, serve_http, serve_https, server_context
 from .dns import answer_query
+from .mail import serve_encrypted_mail, serve_mail
 from .messages import Answer, Request, json_answer
 from .names import Names, certified_names
 from .services import Services
 from .settings import (
     CONTROL_PORT,
+    ENCRYPTED_MAIL_PORT,
     ISSUER_FILE,
+    MAIL_PORTS,
     NAME_SERVER_UNIT,
     NAMES_PORT,
     SETTINGS_FILE,
     STATE_FOLDER,
+    WEB_PORTS,
     Settings,
 )
 
@@ -36,29 +40,33 @@ MAX_THREADS_FOR_PORT = 128
 def socket_settings(address: str) -> list[str]:
     """Return the lines of the socket unit, in the order in which `main` takes the sockets. Pure."""
     return [
-        f"ListenStream={address}:80",
-        f"ListenStream={address}:443",
+        *(f"ListenStream={address}:{port}" for port in WEB_PORTS),
         f"ListenStream=127.0.0.1:{CONTROL_PORT}",
         f"ListenStream=127.0.0.1:{NAMES_PORT}",
         f"ListenDatagram=127.0.0.1:{NAMES_PORT}",
+        *(f"ListenStream={address}:{port}" for port in (ENCRYPTED_MAIL_PORT, *MAIL_PORTS)),
     ]
 
 
 def main() -> None:
     """Serve until the process is ended."""
     settings = Settings(**json.loads(SETTINGS_FILE.read_bytes()))
-    http, https, control, stream_queries, queries = (
-        socket.socket(fileno=FIRST_DESCRIPTOR + place) for place in range(5)
+    http, https, control, stream_queries, queries, encrypted_mail, *mail = (
+        socket.socket(fileno=FIRST_DESCRIPTOR + place) for place in range(len(socket_settings("")))
     )
     pem = ISSUER_FILE.read_text(encoding="utf-8")
     issuer = Issuer(pem)
     names = Names(settings, STATE_FOLDER, partial(certified_names, _trusting(pem)), _reload_name_server)
     services = Services(settings, issuer, names)
+    # Mailers rarely say in TLS which name they have called, and one that does not verifies none either.
+    mail_context = server_context(issuer, settings.plays, default_host="mail.stand-in.invalid")
     handlers: dict[socket.socket, Callable[[socket.socket], None]] = {
         http: partial(serve_http, services.answer),
         https: partial(serve_https, server_context(issuer, settings.plays), services.answer),
         control: partial(serve_http, partial(_answer_controller, services)),
         stream_queries: partial(_serve_stream_queries, names),
+        encrypted_mail: partial(serve_encrypted_mail, mail_context, services.note_mail),
+        **dict.fromkeys(mail, partial(serve_mail, mail_context, services.note_mail)),
     }
     for listener, handler in handlers.items():
         threading.Thread(target=_accept, args=(listener, handler), daemon=True).start()

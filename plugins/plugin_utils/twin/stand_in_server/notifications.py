@@ -8,13 +8,15 @@ from fnmatch import fnmatchcase
 
 from .messages import Answer, Request, json_answer
 
-# Ansible's modules for these services take only their own status for a success.
+# Ansible's modules and Alertmanager take only these services' own answers for a success.
 # The patterns cover the method, the host and the path; the first match counts.
 _ANSWERS = {
     "* *discord*.com/*wait=true*": json_answer(200, {"id": "1"}),
     "POST *discord*.com/*": Answer(204),
     "POST events*.pagerduty.com/v2/*": json_answer(202, {"status": "success", "dedup_key": "twin"}),
     "POST api.honeybadger.io/*": json_answer(201, {"status": "OK"}),
+    "* api.telegram.org/*": json_answer(200, {"ok": True, "result": {"message_id": 1, "chat": {"id": 1}}}),
+    "* qyapi.weixin.qq.com/*": json_answer(200, {"errcode": 0, "access_token": "twin"}),
     "* hooks.slack.com/*": Answer(200, b"ok"),
 }
 # Slack's module reads these three members. Most other clients need only valid JSON.

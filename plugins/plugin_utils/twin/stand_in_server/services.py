@@ -15,7 +15,7 @@ from .challenges import Checked, check_challenge
 from .messages import Answer, Request
 from .names import Names
 from .notifications import answer_notification
-from .settings import Settings, is_among
+from .settings import MAIL, Settings, is_among
 
 MAX_NOTIFICATIONS = 10_000
 MAX_ATTEMPTS = 200
@@ -44,11 +44,17 @@ class Services:
                 self._acme.check = self._check if is_checking else None
                 return self._acme.answer(request)
             if is_among(request.host, self._settings.notified_hosts):
-                self._notifications.append(
-                    {"wall_s": time.time(), "caller": request.caller, "host": request.host}
-                )
+                self._note(request.caller, request.host)
                 return answer_notification(request)
         return Answer(421, b"the twin has no stand-in for this host\n")
+
+    def note_mail(self, caller: str) -> None:
+        """Record that a mail has come."""
+        with self._lock:
+            self._note(caller, MAIL)
+
+    def _note(self, caller: str, host: str) -> None:
+        self._notifications.append({"wall_s": time.time(), "caller": caller, "host": host})
 
     def check_challenges(self, seconds: float) -> None:
         """Really ask for challenges from now on. That ends by itself, as no reset restores this host."""

@@ -19,6 +19,11 @@ NAME_SERVER_UNIT = "foundation-testbed-names.service"
 # These two are open only on the observer's loopback.
 NAMES_PORT = 5335
 CONTROL_PORT = 5336
+WEB_PORTS = (80, 443)
+MAIL_PORTS = (25, 587, 2525)
+ENCRYPTED_MAIL_PORT = 465
+MAIL = "mail"
+"""What a report has in place of the host of a mail, which SMTP does not name."""
 
 
 @dataclass(frozen=True)

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from .....module_utils.fault import fault_class, fault_kinds
 from .....module_utils.fault_variant import (
+    ALERTS,
     AT_A_CALL,
     CERTIFICATES,
     COLD,
@@ -13,12 +14,15 @@ from .....module_utils.fault_variant import (
     FROM_PEERS,
     ISOLATES,
     JOBS,
+    OVERLOAD,
     REPLACEMENT,
     Cell,
 )
 from ..column import Column
+from .alerted import Alerted
 from .cold_start import ColdStart
 from .no_fault import NoFault
+from .overloaded import Overloaded
 from .playbooks import Playbooks, PlaybooksAfterFailover, PlaybooksAfterReboot
 from .rehearsals import CertificatesRenewed, Rehearsal, Replaced, ScheduledJobs
 from .several_faults import BootWithoutNetwork, RollingPartition
@@ -41,6 +45,8 @@ BY_PART: dict[str, type[SingleFault]] = {
     JOBS: ScheduledJobs,
     CERTIFICATES: CertificatesRenewed,
     REPLACEMENT: Replaced,
+    ALERTS: Alerted,
+    OVERLOAD: Overloaded,
 }
 """The rehearsals, and the single faults that differ from the usual, by the `part` of their variant."""
 

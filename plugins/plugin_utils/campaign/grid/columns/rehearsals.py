@@ -9,7 +9,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
-from .....module_utils.fault_variant import CERTIFICATES, JOBS
+from .....module_utils.fault_variant import CERTIFICATES, JOBS, RehearsalCell
 from .....module_utils.faults.action import rehearsing_action
 from ....plan.promises import promises_of, replacements
 from ....plan.rehearsals import has_peers
@@ -124,9 +124,10 @@ class Rehearsal(SingleFault):
         return ", ".join(filter(None, parts))
 
     def cost_of(self, outcome: Outcome) -> FaultCost | None:
-        """Return none after a restore: its outage is the fault itself, and its words have that."""
+        """Return none if the outage is the fault itself, as after a restore. Its own words have that."""
         rehearsed = outcome.site.rehearsed
-        return None if rehearsed and rehearsed.has_restored else outcome.site.cost
+        is_meant = isinstance(self.variant, RehearsalCell) and self.variant.takes_site_down
+        return None if is_meant or (rehearsed and rehearsed.has_restored) else outcome.site.cost
 
 
 class ScheduledJobs(Rehearsal):

@@ -26,6 +26,8 @@ HEADS = {
     "site": "site",
     "playbook": "run again",
     "calls": "call",
+    "alerts": "outage of",
+    "load": "load on",
 }
 ROWS = {
     "units": "a unit on one host of a tier, as TIER/UNIT; `only NAME` hits one of its programs",
@@ -34,6 +36,8 @@ ROWS = {
     "site": "all hosts at once",
     "playbook": "your playbooks, on the running site",
     "calls": "one kind of request from one service to another",
+    "alerts": "a tier whose service breaks down, or the monitoring itself",
+    "load": "the whole site; a rate is that of the twin, on this machine",
 }
 ROLES = (
     "(active) is the host that gets the requests, or the primary; (standby) is another one. "

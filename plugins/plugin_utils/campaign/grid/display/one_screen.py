@@ -9,13 +9,14 @@ has no verdict, or anything else that decides the grid's.
 from __future__ import annotations
 
 import re
+import sys
 import textwrap
 from collections.abc import Collection, Iterator
 
 from ....diagnosis.diagnosis import Diagnosis
 from ....records.judgement import LATE_RETURN, OUTAGE
 from ....records.outage import seconds_words
-from ....strategy.cell_id import CellId
+from ....strategy.cell_id import ALL_HOSTS, CellId
 from ... import finding_words, words
 from ...cause_words import FIXES, offered_remedies, problem_title, worst_first
 from ...summary import Certificate
@@ -31,6 +32,8 @@ ROOM_IN_LINE = 30
 """The characters that a cell may have before it is shortened."""
 LISTED_HEADS = [grid_tables.HEADS[table] for table in ("connections", "site", "playbook")]
 """These tables usually have one row or one column, and then become a line."""
+WORDY_HEADS = [grid_tables.HEADS[table] for table in ("alerts", "load")]
+"""These tables have one column, whose words are the answer. So they are never shortened."""
 ESSENTIAL = ("found", "why", "where", "fix", "warning", "no fix")
 """The rows that every finding keeps."""
 LOCATING = ("cell", "cells", "fault", "log")
@@ -86,7 +89,9 @@ def grid_lines(grid: GridResults, running: Collection[CellId] = ()) -> list[str]
     cells = [cell.model_copy(update={"text": RUNNING}) if cell.id in running else cell for cell in grid.cells]
     lines: list[str] = []
     for table in grid_tables.tables(GridResults(cells=cells)):
-        if table.head in LISTED_HEADS and 1 in (len(table.rows), len(table.columns)):
+        if table.head in WORDY_HEADS:
+            lines += _in_full(table).splitlines()
+        elif table.head in LISTED_HEADS and 1 in (len(table.rows), len(table.columns)):
             lines += _as_line(table).splitlines()
         else:
             for block in _fitted(table):
@@ -106,6 +111,16 @@ def _as_line(table: GridTable) -> str:
         cells = dict(zip(table.columns, first_cells, strict=True))
     texts = (f"{name}: {brief_cell(cell, ROOM_IN_LINE)}" for name, cell in cells.items())
     return _wrap("; ".join(texts), f"{label:<14}  ")
+
+
+def _in_full(table: GridTable) -> str:
+    lines = []
+    label = table.columns[0]
+    for row, (cell,) in table.rows.items():
+        name = "" if row == ALL_HOSTS.label else f"{row}: "
+        lines.append(_wrap(name + brief_cell(cell, sys.maxsize), f"{label:<14}  "))
+        label = ""
+    return "\n".join(lines)
 
 
 def _fitted(table: GridTable) -> list[str]:

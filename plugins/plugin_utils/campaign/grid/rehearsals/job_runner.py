@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import math
 import time
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -105,6 +106,10 @@ class JobRunner:
         for run in runs:
             run.refused = self._outside.during(run.job.host, *self._busy[-1], self._busy)
         return {(run.job.host, target) for run in runs for target in run.refused}
+
+    def refused_since(self, host: str, from_s: float) -> list[str]:
+        """Return the outside hosts that a host has called only since a time of the monotonic clock."""
+        return self._outside.during(host, from_s, math.inf, [(from_s, math.inf)])
 
     def run_command(self, command: Sequence[str], hosts: Sequence[str], limit_s: float) -> list[JobRun]:
         """Run a command as root on some hosts at once; raises Stopped."""

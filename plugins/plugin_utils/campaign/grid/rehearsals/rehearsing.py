@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from .....module_utils.faults.action import rehearsals
 from .....module_utils.lab.command import LabError
 from ....engine.hosts import Rehearsing
 from ....inputs.printable import printable
@@ -27,6 +28,7 @@ def rehearse(rehearsing: Rehearsing, standing_in: StandingIn) -> None:
     if planned is None:
         return
     record = Rehearsal(fault=rehearsing.fault.id, from_s=round(run.now_s(), 3))
+    record.took_site_down = rehearsals()[planned.kind].takes_site_down
     record.write(run.folder)
     try:
         with watching_outside(standing_in.paths, standing_in.lab.site) as outside:

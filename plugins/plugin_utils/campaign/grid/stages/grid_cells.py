@@ -124,7 +124,7 @@ class GridCells(Cells):
         turn = self._turn(cell, labs=slot.running.total() + 1)
         hinted = self._boots.not_restarted
         return _Rank(
-            stops_other_labs=progress.suspect is not None and bool(run and run.options.runs_alone),
+            stops_other_labs=bool(run and run.options.runs_alone),
             holds_up_only_lab=cell.column.cost == Cost.NEW_HOST and not slot.running,
             causes_slow_reset=self._boots.resets_need_playbooks and self._causes_reset(cell, run),
             turn=turn,

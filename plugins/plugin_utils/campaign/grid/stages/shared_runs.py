@@ -69,8 +69,10 @@ class SharedRuns:
             self._passed.append((shared, company))
             self.answer_cells()
         rest = []
+        # A fault on many units may start too late. Their troubles then show only that they were too many.
+        was_late = bool(shared.outcome.site.late_s)
         for cell in self._unanswered(company):
-            if _sharing_of(company).is_suspect(cell, shared, self._space):
+            if not was_late and _sharing_of(company).is_suspect(cell, shared, self._space):
                 self._parts[cell.id] = ALONE
             else:
                 rest.append(cell)

@@ -8,7 +8,11 @@ import json
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.downloads_key import with_download
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.host_lists import (
+    DOWNLOADS,
+    NOTIFICATIONS,
+    with_host,
+)
 from ansible_collections.foundation.testbed.tests.support.surveys import cluster_text, proposed
 from hypothesis import given
 from hypothesis import strategies as st
@@ -40,6 +44,10 @@ EDITS = {
         f"  downloads:\n    - {HOST} # site.yml:3\n  #   - {HOST}.uk\n",
     ),
 }
+
+
+def with_download(content, host, comment=""):
+    return with_host(content, DOWNLOADS, host, comment)
 
 
 def in_file(lines):
@@ -100,3 +108,20 @@ def test_the_rest_of_a_proposal_can_still_be_opened_by_removing_its_marks(propos
     assert sorted(yaml.safe_load(content)["twin"]["downloads"]) == sorted(hosts)
     all_open = yaml.safe_load(content.replace(b"#   - ", b"  - "))["twin"]["downloads"]
     assert sorted(all_open) == sorted({*hosts, "pypi.org", "files.pythonhosted.org", "a.org:81"})
+
+
+@pytest.mark.parametrize(
+    "twin",
+    [
+        "twin:\n  users: [a]\n",
+        "twin: {users: [a]}\n",
+        "twin:\r\n  stand_ins: # mine\r\n    certificates: true\r\n",
+        "twin:\n  stand_ins: {}\n",
+        "twin:\n  stand_ins:\n    notifications: [hc-ping.com] # they answer\n",
+    ],
+)
+def test_a_notified_host_is_added_at_any_depth_and_every_character_stays(twin):
+    edited = with_host(twin.encode(), NOTIFICATIONS, HOST).decode()
+    assert yaml.safe_load(edited)["twin"]["stand_ins"]["notifications"][-1] == HOST
+    rest = iter(edited)
+    assert all(character in rest for character in twin)
