@@ -124,13 +124,13 @@ alerting:
   alertmanagers:
     - static_configs: [{targets: ["localhost:{{ 9039 if 'wrong port' in mistakes else 9093 }}"]}]
 scrape_configs:
+  - {job_name: retired, static_configs: [{targets: ["10.112.0.22:81"]}]}
   - job_name: ports
     metrics_path: /probe
     params: {module: [tcp_connect]}
     static_configs:
       - {targets: ["10.112.0.11:80"], labels: {tier: lb}}
       - {targets: ["10.112.0.21:8000", "10.112.0.22:8000"], labels: {tier: web}}
-      - {targets: ["10.112.0.22:81"], labels: {tier: retired}}
     relabel_configs:
       - {source_labels: [__address__], target_label: __param_target}
       - {source_labels: [__param_target], target_label: instance}
@@ -141,7 +141,7 @@ groups:
   - name: site
     rules:
       - {alert: Watchdog, expr: vector(1)}
-      - {alert: RetiredDown, expr: 'probe_success{tier="retired"} == 0', for: 5m, labels: {page: yes}}
+      - {alert: RetiredDown, expr: 'up{job="retired"} == 0', for: 5m, labels: {page: yes}}
       - alert: BalancerDown
         expr: probe_success{tier="{{ 'balancer' if 'idle rule' in mistakes else 'lb' }}"} == 0
         for: 5m

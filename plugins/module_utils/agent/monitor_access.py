@@ -81,7 +81,7 @@ def read_monitor_files(check: bool, pid: int, paths: Sequence[str]) -> dict[str,
 def cover_monitor_files(check: bool, pid: int, texts: Mapping[str, str]) -> dict[str, Any]:
     """Mount copies with other texts over some files of a server, and let it load them. A reboot ends that."""
     require_own_host()
-    with _reaching(pid), tempfile.TemporaryDirectory(dir="/run") as folder:
+    with _reaching(pid), tempfile.TemporaryDirectory(dir="/run") as folder, contextlib.ExitStack() as undo:
         for number, (path, text) in enumerate(texts.items()):
             with _among_its_files(pid):
                 original = Path(path).stat()
@@ -94,18 +94,25 @@ def cover_monitor_files(check: bool, pid: int, texts: Mapping[str, str]) -> dict
             with _among_its_files(pid):
                 flags = FROM_DESCRIPTOR | FOLLOW_TARGET
                 _checked(_LIBC.syscall(MOVE_MOUNT, mount, b"", AT_FDCWD, os.fsencode(path), flags))
+            undo.callback(_uncover, pid, path)
         os.kill(pid, signal.SIGHUP)
+        undo.pop_all()
     return {}
 
 
 def uncover_monitor_files(check: bool, pid: int, paths: Sequence[str]) -> dict[str, Any]:
     """Let a server load its own files again."""
     require_own_host()
-    with _reaching(pid), _among_its_files(pid):
+    with _reaching(pid):
         for path in paths:
-            _checked(_LIBC.umount2(os.fsencode(path), MNT_DETACH))
+            _uncover(pid, path)
         os.kill(pid, signal.SIGHUP)
     return {}
+
+
+def _uncover(pid: int, path: str) -> None:
+    with _among_its_files(pid):
+        _checked(_LIBC.umount2(os.fsencode(path), MNT_DETACH))
 
 
 @contextlib.contextmanager

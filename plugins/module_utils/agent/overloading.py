@@ -9,7 +9,7 @@ import contextlib
 import re
 import time
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -17,6 +17,7 @@ from ..checks.surge import LONGEST_S, Step, Surge
 from ..jobs import supervising
 from ..linux import own_limits, processes, service_units
 from ..linux.files import read_json, write_json
+from ..linux.sockets import TCP, Socket, list_sockets
 from ..linux.tools import try_tool
 from ..load.hidden_parts import with_whole_url
 from ..paths import AGENT, agent_python, run_dir
@@ -26,6 +27,8 @@ from .recover import read_program
 Answer = dict[str, Any]
 STATE = "surge.json"
 START_S = 30.0
+UNIT_FAILED = "MESSAGE_ID=d9b373ed55a64feb8242e02dbe79a49c"
+"""systemd logs this for any exit that is not clean, even if it then restarts the unit."""
 FIREWALL_LISTINGS = (("nft", "list", "ruleset"), ("iptables-legacy-save",), ("ipset", "save"))
 
 
@@ -59,12 +62,19 @@ def strain(check: bool, units: Sequence[str], sender: str) -> Answer:
     """Return how some units fare, and how often the firewall names the address of the load's sender."""
     running = processes.of_units(units)
     waiting = waiting_connections(try_tool("ss", "-Hlnp", "--tcp", "--unix").stdout)
+    sockets = [one for one in list_sockets() if one.peer_address != sender]  # it keeps idle ones open
+    failed = re.findall(
+        r"^(\S+): Failed with result", supervising.journal_of("--boot", UNIT_FAILED), re.MULTILINE
+    )
     by_unit = {}
     for unit, state in zip(units, service_units.show(units)):
         pids = [process.pid for process in running if process.unit in (unit, state.name)]
         by_unit[unit] = {
-            "invocation": state.invocation if state.up else "",
+            "is_up": state.wanted,
+            "failures": failed.count(state.name),
+            "restarts": state.restarts,
             "waiting": max((waiting[pid] for pid in pids), default=0),
+            "held": held_connections(sockets, pids),
             "cpu_s": {str(pid): _cpu_s(pid) for pid in pids},
         }
     rules = "".join(map(_output_of, FIREWALL_LISTINGS))
@@ -82,6 +92,13 @@ def waiting_connections(listing: str) -> Counter[int]:
     for queued, users in re.findall(r"^\S+ +LISTEN +(\d+) (.*)", listing, re.MULTILINE):
         waiting.update(dict.fromkeys(map(int, re.findall(r'",pid=(\d+),fd=', users)), int(queued)))
     return waiting
+
+
+def held_connections(sockets: Sequence[Socket], pids: Collection[int]) -> int:
+    """Return how many more connections some processes have accepted than they have opened. Pure."""
+    own = [one for one in sockets if one.protocol == TCP and not set(one.pids).isdisjoint(pids)]
+    ports = {one.port for one in own if one.listens}
+    return max(sum(1 if one.port in ports else -1 for one in own if not one.listens), 0)
 
 
 def _output_of(command: Sequence[str]) -> str:

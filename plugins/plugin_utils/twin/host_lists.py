@@ -55,8 +55,7 @@ def _meaning(text: str, path: Sequence[str]) -> tuple[set[str], Any]:
 
 def _edits(text: str, path: Sequence[str], host: str, comment: str) -> Iterator[str]:
     """Yield texts that may list the host, the best first. The caller checks what each one means."""
-    parent: yaml.MappingNode = yaml.compose(text, yaml.SafeLoader)
-    hosts: yaml.Node | None = parent
+    hosts: yaml.Node | None = yaml.compose(text, yaml.SafeLoader)
     missing = list(path)
     while missing and isinstance(hosts, yaml.MappingNode):
         parent, hosts = hosts, _value_of(missing[0], hosts)

@@ -18,8 +18,15 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 
-def strains(at_s=0, invocation="first", waiting=0, cpu_s=0, memory_kills=0, bans=0):
-    unit = {"invocation": invocation, "waiting": waiting, "cpu_s": {"7": cpu_s}}
+def strains(at_s=0, is_up=True, failures=0, restarts=0, waiting=0, held=0, cpu_s=0, memory_kills=0, bans=0):
+    unit = {
+        "is_up": is_up,
+        "failures": failures,
+        "restarts": restarts,
+        "waiting": waiting,
+        "held": held,
+        "cpu_s": {"7": cpu_s},
+    }
     fields = {"at_s": at_s, "units": {"app.service": unit}, "memory_kills": memory_kills, "bans": bans}
     return {"web1": overload_verdicts.Strain(**fields)}
 
@@ -42,6 +49,7 @@ def item(**change):
     [
         ({"during": {"waiting": 3, "cpu_s": 1.0}}, []),
         ({"during": {"waiting": 300, "cpu_s": 1.9}}, ["workers", "processor"]),
+        ({"during": {"held": 300}}, ["capacity"]),
         ({"log": "FATAL: sorry, too many clients already"}, ["connections"]),
         ({"after": {"memory_kills": 1}}, ["memory"]),
     ],
@@ -54,12 +62,16 @@ def test_what_gave_way(change, what):
     ("change", "status", "kind"),
     [
         ({}, Status.PASSED, ""),
-        ({"error": "status 429"}, Status.PASSED, ""),
+        ({"after": {"restarts": 1}}, Status.PASSED, ""),
+        ({"error": "status 503", "during": {"held": 99}}, Status.PASSED, ""),
+        ({"error": "status 503"}, Status.NOT_CHECKED, ""),
+        ({"error": "status 429"}, Status.NOT_CHECKED, ""),
+        ({"after": {"restarts": 1, "memory_kills": 1}}, Status.FAILED, DIES_OF_OVERLOAD),
         ({"back_s": None}, Status.FAILED, STAYS_OVERLOADED),
         ({"back_s": None, "idle": 0.0}, Status.FAILED, STAYS_OVERLOADED),
-        ({"after": {"invocation": "second"}}, Status.FAILED, DIES_OF_OVERLOAD),
-        ({"after": {"invocation": ""}, "back_s": None, "idle": 0.0}, Status.FAILED, DIES_OF_OVERLOAD),
-        ({"after": {"invocation": "second"}, "idle": 0.0}, Status.NOT_CHECKED, ""),
+        ({"after": {"failures": 1}}, Status.FAILED, DIES_OF_OVERLOAD),
+        ({"after": {"is_up": False}, "back_s": None, "idle": 0.0}, Status.FAILED, DIES_OF_OVERLOAD),
+        ({"after": {"failures": 1}, "idle": 0.0}, Status.NOT_CHECKED, ""),
         ({"after": {"bans": 1}, "back_s": None}, Status.NOT_CHECKED, ""),
         ({"error": "status 429", "back_s": None}, Status.NOT_CHECKED, ""),
     ],

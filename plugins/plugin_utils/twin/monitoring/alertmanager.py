@@ -95,8 +95,13 @@ class HeldAlert(BaseModel):
     fingerprint: str
     labels: dict[str, str]
     annotations: dict[str, str]
-    receivers: list[_Receiver]
+    starts_at: str = Field(alias="startsAt")
     status: _Status
+
+    @property
+    def identity(self) -> tuple[str, str]:
+        """What tells it from an earlier alert with the same labels."""
+        return self.fingerprint, self.starts_at
 
 
 class AlertGroup(BaseModel):

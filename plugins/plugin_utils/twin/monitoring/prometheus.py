@@ -148,6 +148,17 @@ class Rule:
         evaluations = math.ceil(self.for_s / self.evaluation_s) if self.evaluation_s else 0
         return (1 + evaluations) * self.evaluation_s
 
+    def may_be_about_site(self, alert: Alert) -> bool:
+        """Return whether an alert says that something is out of reach, other than one host's exporter."""
+        is_of_exporter = "instance" in alert.labels and "probe_" not in " ".join(self.parts)
+        return any(map(_OF_REACH.search, self.parts)) and not is_of_exporter
+
+    def scrapes_s(self, alert: Alert, by_job: Mapping[str, float]) -> tuple[float, float]:
+        """Return the shortest and the longest interval of the jobs that may be behind one of its alerts."""
+        named = [alert.labels["job"]] if "job" in alert.labels else re.findall(r'\bjob="([^"]*)"', self.query)
+        intervals_s = [by_job[job] for job in named if job in by_job] or by_job.values()
+        return min(intervals_s), max(intervals_s)
+
     def lacks_samples(self, scrape_s: float) -> bool:
         """Return whether a rate's window holds two samples too rarely for it to fire at this interval."""
         windows_s = map(seconds, _NEEDS_TWO_SAMPLES.findall(" ".join(self.parts)))
@@ -195,11 +206,11 @@ def _without_strings(query: str) -> str:
 
 
 def scrape_intervals_s(settings: Settings) -> dict[str, float]:
-    """Return the interval of each job by its name, and under "" the longest."""
+    """Return the interval of each job by its name."""
     usual_s = seconds(section(settings, "global").get("scrape_interval")) or DEFAULT_INTERVAL_S
     jobs = mappings(settings, "scrape_configs")
     by_job = {str(job.get("job_name")): seconds(job.get("scrape_interval")) or usual_s for job in jobs}
-    return by_job | {"": max(by_job.values(), default=usual_s)}
+    return by_job or {"": usual_s}
 
 
 def shorten_configuration(settings: Settings) -> None:

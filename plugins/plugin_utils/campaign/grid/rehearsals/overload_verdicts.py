@@ -32,7 +32,6 @@ _LIMITS = {
     "workers": r"max_children|MaxRequestWorkers|can't start new thread|listen queue .* full",
     "open files": r"too many open files",
 }
-_TURNS_AWAY = re.compile(r"\bstatus 4(?:03|29)\b")
 
 
 class Step(BaseModel):
@@ -47,11 +46,16 @@ class Step(BaseModel):
 
 
 class UnitStrain(BaseModel):
-    """One unit. It has no `invocation` while it is down."""
+    """One unit."""
 
-    invocation: Text
+    is_up: bool
+    failures: Figure
+    """Its unclean exits, which only systemd counts. A worker may also end on purpose, after so many jobs."""
+    restarts: Figure
     waiting: Figure
     """The connections that it has yet to accept."""
+    held: Figure
+    """Those from within the site that it has accepted, less those that it has opened."""
     cpu_s: Annotated[dict[Text, Figure], Field(max_length=10 * MAX_ENTRIES)]
 
 
@@ -116,16 +120,19 @@ def limits_in(overload: Overload) -> Iterator[Limit]:
         used_s = max((cpu_s - earlier.get(pid, cpu_s) for pid, cpu_s in state.cpu_s.items()), default=0.0)
         if used_s > FULL_CORE * (second[host].at_s - first[host].at_s) > 0:
             yield Limit("processor", host, unit, f"One of its processes used a whole core on {host}.")
+    for host, unit, state in sorted(units, key=lambda one: -one[2].held):
+        if state.held >= overload.before[host].units.get(unit, state).held + LONG_QUEUE:
+            yield Limit("capacity", host, unit, f"{state.held:.0f} connections had piled up in it on {host}.")
 
 
 def dead_units(overload: Overload) -> Iterator[tuple[str, str]]:
-    """Yield the units that ran before, and have ended since, with their hosts."""
+    """Yield the units that ran before, and have died since, with their hosts."""
     for host, before in overload.before.items():
-        for unit, state in before.units.items():
-            if (
-                state.invocation
-                and overload.after[host].units.get(unit, state).invocation != state.invocation
-            ):
+        after = overload.after[host]
+        for unit, earlier in before.units.items():
+            now = after.units.get(unit, earlier)
+            was_killed = now.restarts > earlier.restarts and after.memory_kills > before.memory_kills
+            if earlier.is_up and (not now.is_up or now.failures > earlier.failures or was_killed):
                 yield host, unit
 
 
@@ -145,8 +152,9 @@ def overload_verdict(overload: Overload, origins: Sequence[Origin]) -> tuple[Ite
         sentence = f"{story[0].upper()}{story[1:]}; {ending}."
         return Item.model_validate(item.model_dump() | {"sentence": sentence, **fields}), f"{story}; {ending}"
 
-    if _has_banned_sender(overload):
-        return verdict("it then blocked the one address of the load", status=Status.NOT_CHECKED)
+    if _turns_sender_away(overload, limit):
+        sentence = "The site turns the one address of the load away, as it would not many users."
+        return Item(name=NAME, status=Status.NOT_CHECKED, sentence=sentence), f"turned away at {rate}"
     host, unit = next(dead_units(overload), ("", ""))
     # A watchdog may end a unit that only the machine has starved, but the site must recover from anything.
     if unit and not (other_limit and overload.back_s is not None):
@@ -175,10 +183,14 @@ def _limit_of_twin(step: Step) -> str:
     return "the generator" if step.is_late else ""
 
 
-def _has_banned_sender(overload: Overload) -> bool:
-    """Return whether the site may only be keeping out a flood from one address, which real users are not."""
-    is_in_firewall = any(after.bans > overload.before[host].bans for host, after in overload.after.items())
-    return overload.back_s is None and (is_in_firewall or bool(_TURNS_AWAY.search(overload.step.error)))
+def _turns_sender_away(overload: Overload, limit: Limit | None) -> bool:
+    """Return whether a ban or a rate limit explains the failures. nginx answers 503 for the latter."""
+    error = overload.step.error
+    if overload.back_s is None:
+        is_banned = any(after.bans > overload.before[host].bans for host, after in overload.after.items())
+    else:
+        is_banned = error == "status 503" and limit is None and not _limit_of_twin(overload.step)
+    return is_banned or error in ("status 403", "status 429")
 
 
 def _places(host: str, unit: str, origins: Sequence[Origin]) -> list[str]:

@@ -117,6 +117,11 @@ class GridCells(Cells):
         has_ended_a_run = bool(self._budget.spent_s)
         return has_ended_a_run or not slot.running_plans("cell")
 
+    def _free_cells(self, slot: Slot) -> list[GridCell]:
+        """Keep back a run that must be alone: while it waited, no lab would start the others' repeats."""
+        runs = ((cell, self._next_run(cell)) for cell in super()._free_cells(slot))
+        return [cell for cell, run in runs if not (run and run.options.runs_alone and slot.running)]
+
     def _rank(self, cell: GridCell, slot: Slot) -> _Rank:
         has_resets = self._space.profile.resets_system
         progress = self._progress_of(cell)

@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import time
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import Any, NamedTuple
 
 from pydantic import BaseModel
@@ -25,7 +26,7 @@ from .....twin.stand_in_report import callers_of
 from .....twin.standing_in import StandingIn
 from ..job_runner import JobRunner, Stopped
 from ..site_jobs import is_meant_to_run
-from .fates import ADD_HOST, Doubt, Fate, Message, Miss, Moment, Notice, Step, notices_in
+from .fates import ADD_HOST, Doubt, Fate, Line, Message, Miss, Moment, Notice, Step, notices_in
 from .monitoring import Monitoring, shortened_monitoring
 from .verdicts import Trial, Verdict, settings_folder, verdict_on
 
@@ -75,6 +76,8 @@ class Alerting:
         self._reach = Reach(standing_in.lab.site, standing_in.ordered_names())
         self._serving = Serving(self._run)
         self._began_s = time.time()
+        self._healed_s: float | None = None
+        self._usual: set[Line] = set()
 
     def verdicts(self) -> Iterator[Verdict]:
         """Yield that on the service, and then that on the loss of one host if the service has several."""
@@ -83,9 +86,12 @@ class Alerting:
         with shortened_monitoring(self._runner) as monitoring:
             if monitoring.others or self._within_s:
                 self._run_frequent_jobs()
+            left = monitoring
             for fault in self._faults(monitoring.monitors):
+                # A server that an earlier fault has killed runs on its own files again, so it stays out.
+                left = replace(left, others=monitoring.others).without(fault.lost)
                 try:
-                    trial = self._try(fault, monitoring.without(fault.lost), bool(monitoring.servers))
+                    trial = self._try(fault, left, bool(monitoring.servers))
                 except ValueError as error:
                     raise Stopped(str(error)) from None
                 yield verdict_on(trial, self._runner.origins, site_map)
@@ -121,17 +127,38 @@ class Alerting:
 
     def _try(self, fault: _Fault, monitoring: Monitoring, has_prometheus: bool) -> Trial:
         self._await_calm()
+        usual = self._usual_lines(monitoring)
         monitoring.note_calm()
-        usual = {(message.caller, message.channel) for message in self._messages(self._began_s)}
         began_s = time.monotonic()
         with self._applied(fault):
             fates = self._watch(fault, monitoring, usual)
             has_outage = self._serving.is_down()
             if has_outage and not any(isinstance(fate, Notice) for fate in fates):
                 fates += self._about_silence(fault, monitoring, has_prometheus, began_s)
+            self._healed_s = time.time()
         return Trial(
             fault.words, list(fault.arguments), has_outage, self._checked_after_heal(fates, monitoring)
         )
+
+    def _usual_lines(self, monitoring: Monitoring) -> set[Line]:
+        """Return who sends where without the next fault.
+
+        A monitor that has reported the last fault will also report its end, so that message is awaited.
+        """
+        if self._healed_s is None:
+            self._usual = {message.line for message in self._messages(self._began_s)}
+            return self._usual
+        senders = {one.host for one in monitoring.others}
+        lines = {message.line for message in self._messages(self._began_s)} - self._usual
+        awaited = {(caller, channel) for caller, channel in lines if caller in senders}
+        while awaited and time.time() < self._healed_s + (self._within_s or OTHERS_S):
+            self._runner.pause(LOOK_S)
+            ended = awaited & {message.line for message in self._messages(self._healed_s)}
+            awaited -= ended
+            lines -= ended
+            if ended and not awaited:  # the same look may find more that has recovered
+                self._runner.pause(CALM_S)
+        return self._usual | lines
 
     def _await_calm(self) -> None:
         from_s = self._runner.now_s()
@@ -154,12 +181,13 @@ class Alerting:
         notifications = (one for one in self._standing_in.notifications() if one.wall_s >= since_s)
         return [Message(one.wall_s, callers.get(one.caller, one.caller), one.host) for one in notifications]
 
-    def _watch(self, fault: _Fault, monitoring: Monitoring, usual: Collection[tuple[str, str]]) -> list[Fate]:
+    def _watch(self, fault: _Fault, monitoring: Monitoring, usual: Collection[Line]) -> list[Fate]:
         """Wait until someone is told, or no monitor is likely to tell anyone any more."""
         from_s = self._runner.now_s()
         began_s = settled_s = time.time()
         is_settled = not fault.may_fail_over
-        hears_others = bool(monitoring.others or self._within_s)
+        # A script that the user knows of is no monitor to the testbed, and may run anywhere.
+        senders = self._run.plan.members if self._within_s else [one.host for one in monitoring.others]
         while True:
             self._runner.pause(LOOK_S)
             now_s = time.time()
@@ -169,19 +197,19 @@ class Alerting:
                 is_settled = has_served or now_s > began_s + UNSTATED_LIMIT_S
             moment = Moment(began_s, settled_s, now_s, self._messages(began_s))
             fates = monitoring.fates(moment, self._reach, self._within_s)
-            if hears_others:
-                fates += notices_in(moment, usual, monitoring.channels)
+            if senders:
+                fates += notices_in(moment, usual, monitoring.channels, senders)
             is_told = any(isinstance(fate, Notice) for fate in fates)
-            if is_settled and (is_told or now_s >= settled_s + self._patience_s(monitoring)):
+            if is_settled and (is_told or now_s >= settled_s + self._patience_s(monitoring, fates)):
                 return fates
 
-    def _patience_s(self, monitoring: Monitoring) -> float:
-        # A script that the user knows of is no monitor to the testbed.
-        if self._within_s and (monitoring.others or not monitoring.servers):
-            return max(self._within_s, QUIET_WITHOUT_OUTAGE_S)
+    def _patience_s(self, monitoring: Monitoring, fates: Sequence[Fate]) -> float:
         if not self._serving.is_down():  # its silence fails nothing
             return QUIET_WITHOUT_OUTAGE_S if monitoring.servers or monitoring.others else CALM_S
-        return OTHERS_S if monitoring.others else QUIET_S + monitoring.window_s
+        of_rules_s = QUIET_S + monitoring.window_s
+        if self._within_s and (monitoring.others or not fates):
+            return max(self._within_s, of_rules_s)
+        return OTHERS_S if monitoring.others else of_rules_s
 
     def _about_silence(
         self, fault: _Fault, monitoring: Monitoring, has_prometheus: bool, began_s: float

@@ -13,6 +13,7 @@ from .....report.words import took
 from .....twin.monitoring.alertmanager import Destination, Route
 from .....twin.monitoring.prometheus import SCRAPE_S, Rule
 from .....twin.monitoring.reach import Reach
+from .....twin.stand_in_server.settings import MAIL
 
 STEADY_S = SCRAPE_S + 1
 """An alert has not been a blip once it has outlasted a further scrape."""
@@ -28,12 +29,21 @@ class File(NamedTuple):
     path: str
 
 
+type Line = tuple[str, str]
+"""A host, and a channel to which it sends."""
+
+
 class Message(NamedTuple):
     """What a stand-in has got from a host, at a Unix time. The `channel` is its own name, or `mail`."""
 
     at_s: float
     caller: str
     channel: str
+
+    @property
+    def line(self) -> Line:
+        """Who has sent it where."""
+        return self.caller, self.channel
 
 
 @dataclass(frozen=True)
@@ -49,7 +59,7 @@ class Held:
     failing: Collection[str] = ()
     """The integrations of that Alertmanager that have failed since the fault began."""
     log: str = ""
-    """Its last line on such a failure."""
+    """Its last line on such a failure of this route."""
 
 
 @dataclass(frozen=True)
@@ -59,8 +69,8 @@ class Firing:
     key: str
     rule: Rule
     since_s: float
-    scrape_s: float
-    """The real interval of its scrapes."""
+    scrapes_s: tuple[float, float]
+    """The shortest and the longest real interval of the scrapes that may be behind it."""
     configuration: File
     """That of its Prometheus."""
     alertmanagers: Sequence[Destination]
@@ -128,17 +138,24 @@ type Fate = Notice | Miss | Doubt
 def fates_of(firing: Firing, moment: Moment, reach: Reach, within_s: float | None) -> Iterator[Fate]:
     """Yield the fate of an alert on each of its ways."""
     rule = firing.rule
-    if rule.lacks_samples(firing.scrape_s):
-        cause = f"the window of {rule.name} is too short for one scrape every {took(firing.scrape_s)}"
+    shortest_s, longest_s = firing.scrapes_s
+    if rule.lacks_samples(shortest_s):
+        cause = f"the window of {rule.name} is too short for one scrape every {took(shortest_s)}"
         file = File(firing.configuration.host, rule.file)
         yield Miss(Step.RULE, f"The alert {rule.name} can never fire", cause, [file, firing.configuration])
+    elif rule.lacks_samples(longest_s):
+        yield Doubt(
+            f"the window of {rule.name} is too short if its job is scraped only every {took(longest_s)}"
+        )
     elif not firing.held:
         yield _of_sending(firing, reach)
     else:
         for held in firing.held:
             for fate in _of_route(firing, held, moment, reach):
-                is_late = isinstance(fate, Notice) and within_s and rule.for_s + _wait_s(held) > within_s
-                yield _too_late(firing, held, within_s or 0.0) if is_late else fate
+                if isinstance(fate, Notice) and within_s and fate.after_s > within_s:
+                    yield _of_lateness(firing, held, fate, within_s)
+                else:
+                    yield fate
 
 
 def _of_sending(firing: Firing, reach: Reach) -> Fate:
@@ -191,8 +208,8 @@ def _of_delivery(firing: Firing, held: Held, destination: Destination, moment: M
             return Doubt(f"the route of {name} is muted at some times, perhaps now")
         return Doubt(f"{name} goes to {address}, but no stand-in has got a message")
     # Alertmanager counts its failures by integration, and a stand-in has a certificate of the twin's.
-    may_be_the_twin = not is_inside and (not held.log or "certificate" in held.log)
-    if has_come or may_be_the_twin:
+    may_be_the_twin = not is_inside and "certificate" in held.log
+    if has_come or not held.log or may_be_the_twin:
         return Doubt(f"{name} goes to {address}, but Alertmanager reports failures to send")
     cause = f"{name} fires, but Alertmanager fails to deliver it to {address}"
     refuser = destination if is_inside else None
@@ -217,27 +234,30 @@ def _if_it_lasts(firing: Firing, held: Held, channel: str, moment: Moment) -> Fa
         )
     # The twin's Prometheus has little history, so a real one may need its whole window to see the change.
     history_s = rule.window_s if rule.window_s < float("inf") else 0.0
-    noticed_s = max(firing.since_s - moment.began_s, history_s) + firing.scrape_s
+    noticed_s = max(firing.since_s - moment.began_s, history_s) + firing.scrapes_s[1]
     return Notice(
         noticed_s + rule.waits_s + _wait_s(held), channel, rule.name, "" if rule.window_s else firing.key
     )
 
 
-def _too_late(firing: Firing, held: Held, within_s: float) -> Miss:
+def _of_lateness(firing: Firing, held: Held, notice: Notice, within_s: float) -> Fate:
     rule = firing.rule
+    if rule.for_s + _wait_s(held) <= within_s:
+        return Doubt(f"{rule.name} may take up to {took(notice.after_s)}, and {took(within_s)} are allowed")
     cause = f"{rule.name} waits {took(rule.for_s + _wait_s(held))}, and {took(within_s)} are allowed"
     files = [File(firing.configuration.host, rule.file), held.configuration]
     return Miss(Step.TIME, f"The alert {rule.name} comes too late", cause, files)
 
 
 def notices_in(
-    moment: Moment, usual: Collection[tuple[str, str]], of_alertmanager: Collection[str]
+    moment: Moment, usual: Collection[Line], of_alertmanager: Collection[str], senders: Collection[str]
 ) -> Iterator[Fate]:
-    """Yield what the messages of other monitors show. The `usual` callers and channels have some anyway."""
+    """Yield what the messages of other monitors show, which run on the `senders`."""
     for message in moment.messages:
-        if (message.caller, message.channel) in usual or message.channel in of_alertmanager:
+        is_of_monitor = message.caller in senders or message.channel == MAIL  # a relay passes mail on
+        if is_of_monitor and message.line not in usual and message.channel not in of_alertmanager:
+            yield Notice(message.at_s - moment.began_s, message.channel)
+        else:
             yield Doubt(
                 f"{message.channel} has got a message from {message.caller}, but perhaps for another reason"
             )
-        else:
-            yield Notice(message.at_s - moment.began_s, message.channel)

@@ -33,7 +33,10 @@ class Monitoring:
     """Why a Prometheus or an Alertmanager is among the others."""
 
     def without(self, lost: Collection[Monitor]) -> Monitoring:
-        """Return what is left while some monitors are down."""
+        """Return what is left while some monitors are down. These get their own files back first."""
+        for one in (*self.servers, *self.managers):
+            if one.server.monitor in lost:
+                one.restore()
         return Monitoring(
             [one for one in self.servers if one.server.monitor not in lost],
             [one for one in self.managers if one.server.monitor not in lost],
@@ -84,6 +87,7 @@ class Monitoring:
                 yield Doubt(f"{name} has no alerts of its own, and sends its samples elsewhere")
             if not server.alertmanagers:
                 continue
+            yield from (Doubt(f"{rule} fires without the fault too") for rule in sorted(server.firing_anyway))
             if server.has_slow_targets:
                 yield Doubt(f"{name} has targets that cannot be scraped every few seconds")
             for rule in server.rules.values():
@@ -121,26 +125,30 @@ def shortened_monitoring(runner: JobRunner) -> Iterator[Monitoring]:
         found = watchers([monitor for host in members for monitor in monitors_on(host, host.settings.units)])
     except ValueError as error:
         raise Stopped(f"a host does not list its monitors: {error}") from None
-    monitoring = Monitoring()
     with contextlib.ExitStack() as stack:
-        # Alertmanager is first, so that it is ready when the rules begin to fire.
-        for monitor in sorted(found, key=lambda monitor: monitor.program != ALERTMANAGER):
-            server = Server(monitor, hosts[monitor.host])
-            try:
-                if monitor.program == ALERTMANAGER:
-                    manager = ShortenedAlertmanager(server, runner)
-                    stack.callback(manager.restore)
-                    manager.start()
-                    monitoring.managers.append(manager)
-                elif monitor.program == PROMETHEUS:
-                    shortened = ShortenedPrometheus(server, runner)
-                    stack.callback(shortened.restore)
-                    shortened.start()
-                    shortened.await_samples()
-                    monitoring.servers.append(shortened)
-                else:
-                    monitoring.others.append(monitor)
-            except ValueError as error:
-                monitoring.others.append(monitor)
-                monitoring.doubts.append(Doubt(str(error)))
+        try:
+            monitoring = _shorten(found, runner, stack)
+        except ValueError as error:  # a time that is partly shortened would be neither real nor computed
+            stack.close()
+            monitoring = Monitoring(others=found, doubts=[Doubt(str(error))])
         yield monitoring
+
+
+def _shorten(monitors: list[Monitor], runner: JobRunner, stack: contextlib.ExitStack) -> Monitoring:
+    def servers(program: str) -> list[Server]:
+        hosts = runner.rehearsing.hosts.by_name
+        return [Server(one, hosts[one.host]) for one in monitors if one.program == program]
+
+    if not servers(PROMETHEUS):
+        return Monitoring(others=monitors)
+    monitoring = Monitoring(
+        [ShortenedPrometheus(server, runner) for server in servers(PROMETHEUS)],
+        [ShortenedAlertmanager(server, runner) for server in servers(ALERTMANAGER)],
+        [one for one in monitors if one.program not in (PROMETHEUS, ALERTMANAGER)],
+    )
+    for one in (*monitoring.managers, *monitoring.servers):  # Alertmanager is ready when the rules fire
+        stack.callback(one.restore)
+        one.start()
+    for server in monitoring.servers:
+        server.await_samples()
+    return monitoring

@@ -5,9 +5,11 @@
 from __future__ import annotations
 
 import contextlib
+import math
 import re
 import secrets
 import time
+from abc import ABC, abstractmethod
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from urllib.parse import quote
@@ -17,7 +19,7 @@ from pydantic import BaseModel
 from .....records.host_facts import BootFacts
 from .....twin.monitoring import alertmanager, prometheus
 from .....twin.monitoring.alertmanager import AlertGroup, Destination, HeldAlert, Route
-from .....twin.monitoring.prometheus import RULE_NOTE, Alertmanagers, Groups, Rule, Series, Targets
+from .....twin.monitoring.prometheus import RULE_NOTE, Alert, Alertmanagers, Groups, Rule, Series, Targets
 from .....twin.monitoring.servers import Server, Unreadable
 from .....twin.monitoring.settings_files import mappings, read_settings, written
 from ..job_runner import JobRunner
@@ -25,7 +27,7 @@ from .fates import File, Firing, Held
 
 LOADING_S = 40.0
 MAX_SELECTORS = 40
-_SEND_ERROR = re.compile(r'Notify .*\berr="(.*)"')
+_SEND_ERROR = re.compile(r'.*\bmsg="Notify .*\berr="(.*)".*')
 _URL = re.compile(r"\w+://[^\s\"\\]+")
 
 
@@ -33,7 +35,11 @@ class _Silence(BaseModel):
     id: str
 
 
-class Shortened:
+def _identity(key: str, alert: Alert) -> object:
+    return key, frozenset(alert.labels.items()), alert.active_at
+
+
+class Shortened(ABC):
     """One server, whose files `start` covers. Methods raise ValueError or Stopped."""
 
     configuration: File
@@ -43,15 +49,20 @@ class Shortened:
         self._runner = runner
         self._covered: list[str] = []
 
+    @abstractmethod
+    def start(self) -> None:
+        """Let the server load copies of its files."""
+
     def _cover(self, texts: dict[str, str]) -> None:
-        self._covered = list(texts)
         self.server.task("cover_monitor_files", texts=texts)
+        self._covered = list(texts)
 
     def restore(self) -> None:
         """Give the server its own files back, unless it has ended. The next reset does so in any case."""
         if self._covered:
             with contextlib.suppress(Unreadable):
                 self.server.task("uncover_monitor_files", paths=self._covered)
+        self._covered = []
 
     def _await[Result](self, look: Callable[[], Result], failure: str = "has not started") -> Result:
         """Return the first answer that is true. A server that has just booted gives none."""
@@ -85,13 +96,13 @@ class ShortenedAlertmanager(Shortened):
         for silence in self.server.get("/api/v2/silences", list[_Silence]):
             with contextlib.suppress(Unreadable):  # it has expired already
                 self.server.text(f"/api/v2/silence/{quote(silence.id, safe='')}", "DELETE")
-        self._earlier: set[str] = set()
+        self._earlier: set[tuple[str, str]] = set()
         self.channels: set[str] = set()
         """Those to which it has had anything to send since the fault began."""
 
     def note_calm(self) -> None:
         """Take what it holds now, and its failures so far, as unrelated to the next fault."""
-        self._earlier = {alert.fingerprint for group in self._groups() for alert in group.alerts}
+        self._earlier = {alert.identity for group in self._groups() for alert in group.alerts}
         self._failures = self._failed_deliveries()
         self.channels = set()
 
@@ -106,29 +117,38 @@ class ShortenedAlertmanager(Shortened):
         groups = self._groups()
         alerts = {alert.fingerprint: alert for group in groups for alert in group.alerts}
         failing = set(self._failed_deliveries() - self._failures) if alerts else set()
-        log = self._last_failure() if failing else ""
+        errors = self._logged_errors() if failing else []
 
         def needs_s(alert: HeldAlert) -> float:
-            rule = rules.get(alert.annotations.get(RULE_NOTE, ""))
-            return rule.waits_s if rule and alert.fingerprint not in self._earlier else 0.0
+            key = alert.annotations.get(RULE_NOTE)
+            if key and key not in rules:  # it is about the machine, so it may never really fire
+                return math.inf
+            return rules[key].waits_s if key and alert.identity not in self._earlier else 0.0
 
         for group in groups:
             route = self._routes.get(group.receiver.name, Route(group.receiver.name))
             self.channels.update(destination.channel for destination in route.destinations)
-            new = [alert for alert in group.alerts if alert.fingerprint not in self._earlier]
+            named = re.compile(rf"{re.escape(group.receiver.name)}\b")
+            own_errors = [error[1] for error in errors if named.search(error[0])]
+            # A URL may have a key.
+            log = (
+                _URL.sub("(its URL)", own_errors[-1].replace(group.receiver.name, route.receiver))
+                if own_errors
+                else ""
+            )
+            own_failing = failing if own_errors or not errors else ()
+            new = [alert for alert in group.alerts if alert.identity not in self._earlier]
             for alert in new:
                 inhibitors = (alerts[other] for other in alert.status.inhibited_by if other in alerts)
                 by_name = {other.labels.get("alertname", "an alert"): needs_s(other) for other in inhibitors}
                 joins_group = len(new) < len(group.alerts)
-                held = Held(self.configuration, route, joins_group, by_name, failing, log)
+                held = Held(self.configuration, route, joins_group, by_name, own_failing, log)
                 yield alert.annotations.get(RULE_NOTE, ""), held
 
-    def _last_failure(self) -> str:
-        """Return its last error in sending, without any URL: that may have a key."""
+    def _logged_errors(self) -> list[re.Match[str]]:
         monitor = self.server.monitor
         facts = self._runner.ask(monitor.host, "after_boot", {"units": [monitor.unit]}, BootFacts)
-        errors = _SEND_ERROR.findall("\n".join(facts.journals.get(monitor.unit, ())))
-        return _URL.sub("(its URL)", errors[-1]).replace('\\"', '"') if errors else ""
+        return list(filter(None, map(_SEND_ERROR.fullmatch, facts.journals.get(monitor.unit, ()))))
 
 
 class ShortenedPrometheus(Shortened):
@@ -155,7 +175,7 @@ class ShortenedPrometheus(Shortened):
             prometheus.shorten_rules(copies[path], path)
         self._cover({path: written(copy) for path, copy in copies.items()})
         self._covered_s = time.time()
-        self._earlier: set[object] = set()
+        self._earlier: set[object] | None = None
 
     def await_samples(self) -> None:
         """Wait until it has loaded the copies, and has scraped each target since."""
@@ -178,22 +198,31 @@ class ShortenedPrometheus(Shortened):
 
     def note_calm(self) -> None:
         """Take the alerts that fire now as unrelated to the next fault."""
-        for key, _group, rule in self._groups().by_key():
-            self._earlier.update((key, frozenset(alert.labels.items())) for alert in rule.alerts)
+        alerts = [(key, alert) for key, _group, rule in self._groups().by_key() for alert in rule.alerts]
+        self.firing_anyway = {
+            self.rules[key].name
+            for key, alert in alerts
+            if key in self.rules and (self.rules[key].may_be_about_site(alert) or self._is_new(key, alert))
+        }
+        """The rules that may be about the next fault, but cannot show it. Some are left from the last."""
+        self._earlier = {_identity(key, alert) for key, alert in alerts}
         addresses = self.server.get("/api/v1/alertmanagers", Alertmanagers).active
         self.alertmanagers = [Destination.at(address.url) for address in addresses]
+
+    def _is_new(self, key: str, alert: Alert) -> bool:
+        return self._earlier is not None and _identity(key, alert) not in self._earlier
 
     def firing(self, held: Sequence[tuple[str, Held]] = ()) -> Iterator[Firing]:
         """Yield the rules with new alerts, each with what the Alertmanagers hold of it."""
         for key, _group, stated in self._groups().by_key():
-            new = [one for one in stated.alerts if (key, frozenset(one.labels.items())) not in self._earlier]
+            new = [one for one in stated.alerts if self._is_new(key, one)]
             if new and key in self.rules:
                 first = min(new, key=lambda alert: alert.active_at)
-                scrape_s = self._scrapes_s.get(first.labels.get("job", ""), self._scrapes_s[""])
+                scrapes_s = self.rules[key].scrapes_s(first, self._scrapes_s)
                 own = [one for of_rule, one in held if of_rule == key]
                 since_s = first.active_at.timestamp()
                 yield Firing(
-                    key, self.rules[key], since_s, scrape_s, self.configuration, self.alertmanagers, own
+                    key, self.rules[key], since_s, scrapes_s, self.configuration, self.alertmanagers, own
                 )
 
     def idle_rules(self) -> Iterator[tuple[Rule, str]]:
