@@ -88,7 +88,9 @@ def expand(
         own = {name: systems[name] for name in applications}
         usual = with_room(cluster.resource_limits.over(DEFAULT_LIMITS), node.name, own.values())
         limits = node.resource_limits.over(usual)
-        needed = {EXPORTER_PACKAGE, *(name for system in own.values() for name in system.node_packages)}
+        needed = {name for system in own.values() for name in system.node_packages}
+        if not cluster.site:  # there, the user's own task would find the package installed, and start nothing
+            needed.add(EXPORTER_PACKAGE)
         is_run_here = partial(_is_run_on, node.name, cluster, layouts)
         needed |= _drivers(systems, is_run_here)
         for_load = {name for system in own.values() for name in system.load_packages} - needed

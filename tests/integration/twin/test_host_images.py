@@ -129,8 +129,8 @@ def test_an_image_with_apt_loses_its_habits_and_the_users_packages_start_at_boot
     )
     assert on(site, "cache1", f"ls {habits} 2> /dev/null || true") == []
     assert on(site, "cache1", "systemctl is-active memcached ssh cron") == ["active"] * 3
-    units = "redis-server prometheus-node-exporter"
-    assert on(site, "cache1", f"systemctl is-enabled {units}") == ["enabled", "disabled"]
+    assert on(site, "cache1", "systemctl is-enabled redis-server") == ["enabled"]
+    assert on(site, "cache1", "command -v prometheus-node-exporter || true") == []
     assert "redis-server" in site[1].rpartition("\nchanged ")[2]
 
 
