@@ -26,6 +26,11 @@ options:
     description:
       - 'Only for a playbook: runs it a second time if it has changed something. Default: C(false).'
     type: bool
+  unit:
+    description:
+      - 'Only for C(rehearse_alerts): the services that break down. Default: all of the nodes''.'
+    type: list
+    elements: str
 """
 
 EXAMPLES = r"""

@@ -83,7 +83,8 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
         }
     if logs["errors"] and logs["nodes"]:
         criteria.setdefault("log_errors", 0)
-    if not faults and _sends_requests(scenario, cluster) and criteria.keys().isdisjoint(OF_ERRORS):
+    # A search for the limit goes beyond it, where requests fail.
+    if not (faults or limit) and _sends_requests(scenario, cluster) and criteria.keys().isdisjoint(OF_ERRORS):
         criteria["error_rate"] = default_criteria(load)["error_rate"]
     planned_criteria = [planned_criterion(name, given) for name, given in criteria.items()]
     planned_criteria += inherited_criteria(scenario, faults, cluster)

@@ -115,7 +115,9 @@ class Rehearse(HandWritten):
     alerts: Annotated[bool | float, PlainValidator(_flag_or_time, json_schema_input_type=bool | Duration)] = (
         True
     )
-    """Whether someone must [be told of an outage](alerts.md), or within what time."""
+    """Whether someone must [be told of an outage](alerts.md), or within what time.
+    Default: `true`
+    """
     overload: bool = True
     """Whether the site must [recover from overload](rehearsals.md#overload)."""
 

@@ -195,6 +195,15 @@ def test_a_url_alone_is_sent_fifty_times_a_second_and_a_scenario_can_change_that
     assert (load.peak, load.operation_timeout_s) == (5, 6)
 
 
+def test_a_url_follows_stages_and_its_search_for_the_limit_may_fail_requests():
+    cluster = application(load="http://app/")
+    staged = plan_for(cluster, workload={"engine": "command", "stages": [{"for": "1s", "rate": 80}]})
+    assert [list(point) for point in staged.load[0].levels[:2]] == [[0, 0], [1, 80]]
+    workload = {"engine": "command", "find_limit": {"criterion": "p95_response_time"}}
+    searching = plan_for(cluster, workload=workload, conditions=[])
+    assert (searching.peak_rate, [one.name for one in searching.criteria]) == (500, ["highest_rate"])
+
+
 @pytest.mark.parametrize(
     ("load", "workload", "message"),
     [
@@ -209,6 +218,9 @@ def test_a_url_alone_is_sent_fifty_times_a_second_and_a_scenario_can_change_that
         ({"command": "x", "rate": 5}, {}, "rate: given with a command"),
         ("http://app/", {"users": 2}, "workload.users: given, but the load of system.yml is a URL"),
         ("http://app/", {"rate": 501}, "allowed: from 1 to 500"),
+        ("http://app/", {"stages": [{"for": "1s", "rate": 501}]}, "allowed: a rate up to 500"),
+        ("http://app/", {"stages": [{"for": "1s", "users": 5}]}, "given users"),
+        ("curl app", {"find_limit": {"criterion": "error_rate"}}, "workload.find_limit: given, but"),
         ("curl app", {"rate": 5}, "workload.rate: given, but the load of system.yml is a command"),
     ],
 )

@@ -171,7 +171,7 @@ def test_a_part_that_may_only_be_slow_is_left_to_the_cell_and_the_resets():
 @pytest.mark.slow
 def test_a_site_that_cannot_boot_first_gets_the_cells_that_need_no_reset_and_is_told_the_cost():
     grid = grid_of(always(down("web/nginx")), only=[], labs=1)
-    causing_resets = {"rebooted", "power-cut", "redeployed", "scheduled-jobs", "replaced"}
+    causing_resets = {"rebooted", "power-cut", "redeployed", "scheduled-jobs", "replaced", "overloaded"}
     plans = [job.about.plan for job in grid.jobs if not job.only_boots]
     is_costly = [any(fault.variant in causing_resets for fault in plan.faults) for plan in plans]
     assert is_costly == sorted(is_costly) and any(is_costly)

@@ -17,6 +17,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.kind im
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_back import Write
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.rehearsal import Rehearsal
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.site_map import Monitor, SiteMap
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Rehearsed
@@ -42,7 +43,13 @@ def replacing(host, cluster):
     return Plan.model_validate(compile_plan("own", Scenario.model_validate(scenario), cluster))
 
 
-ALL_CELLS = ["all hosts scheduled jobs", "lb replaced", "web replaced", "cache replaced"]
+ALL_CELLS = [
+    "all hosts scheduled jobs",
+    "lb replaced",
+    "web replaced",
+    "cache replaced",
+    "all hosts overloaded",
+]
 
 
 def test_a_file_without_the_key_has_these_cells_and_one_that_turns_them_off_has_them_on_request():
@@ -54,13 +61,40 @@ def test_a_file_without_the_key_has_these_cells_and_one_that_turns_them_off_has_
     ("given", "cells"),
     [
         ("yes", ALL_CELLS),
-        ({"replacement": False}, ["all hosts scheduled jobs"]),
-        ({"jobs": False, **RESTORING}, ["lb replaced", "web replaced", "cache replaced"]),
+        ({"replacement": False, "overload": False}, ["all hosts scheduled jobs"]),
+        ({"jobs": False, **RESTORING}, ALL_CELLS[1:]),
         (False, []),
     ],
 )
 def test_the_key_chooses_the_cells(given, cells):
     assert rehearsed(space_of(site(rehearse=given))) == cells
+
+
+def alerted(*monitors, **keys):
+    space = space_of(site(**keys))
+    found = [Monitor(host=host, unit=unit, program=program) for host, unit, program in monitors]
+    space.services = space.services.having_map(SiteMap(monitors=found))
+    cells = [cell for cell in cells_of(space) if cell.column.title == "alerted"]
+    assert not any(cell.column.obstacle(cell, space) for cell in cells)
+    return {cell.row.label: dict(cell.hits[0].extra_parameters)["unit"] for cell in cells}
+
+
+def test_each_tier_is_alerted_only_on_a_site_that_monitors_itself_and_keeps_its_monitors_running():
+    monit = ("lb1", "keepalived.service", "monit")
+    assert alerted(monit) == {
+        "lb": ("haproxy.service",),
+        "web": ("nginx.service",),
+        "cache": ("redis.service",),
+        "the monitoring": ("keepalived.service",),
+    }
+    assert alerted() == alerted(monit, rehearse={"alerts": "no"}) == {}
+    assert list(alerted(rehearse={"alerts": "5m"})) == ["lb", "web", "cache"]
+
+
+def test_the_overload_runs_alone_after_all_other_cells():
+    *others, last = Simulation(space_of(only=["stopped", "overloaded"])).jobs
+    assert last.options.runs_alone and not any(job.options.runs_alone for job in others)
+    assert last.about.plan.faults[0].variant == "overloaded"
 
 
 def test_a_search_rehearses_nothing():

@@ -61,9 +61,14 @@ class Cells(ABC):
             return None
         free = self._free_cells(slot)
         for cell in sorted(free, key=lambda cell: self._rank(cell, slot)):
-            if run := self._next_run(cell):
+            run = self._next_run(cell)
+            if run and not self._must_wait(run, slot):
                 return slot.fill(self._shared_trial(cell, free) or run.trial, run.options)
         return None
+
+    def _must_wait(self, run: CellRun, slot: Slot) -> bool:
+        """Return whether a run should get a later slot."""
+        return False
 
     def _shared_trial(self, cell: GridCell, free: Sequence[GridCell]) -> Trial | None:
         """Return a trial that tries some other `free` cells together with this one, if there is any."""

@@ -117,10 +117,9 @@ class GridCells(Cells):
         has_ended_a_run = bool(self._budget.spent_s)
         return has_ended_a_run or not slot.running_plans("cell")
 
-    def _free_cells(self, slot: Slot) -> list[GridCell]:
+    def _must_wait(self, run: CellRun, slot: Slot) -> bool:
         """Keep back a run that must be alone: while it waited, no lab would start the others' repeats."""
-        runs = ((cell, self._next_run(cell)) for cell in super()._free_cells(slot))
-        return [cell for cell, run in runs if not (run and run.options.runs_alone and slot.running)]
+        return run.options.runs_alone and bool(slot.running)
 
     def _rank(self, cell: GridCell, slot: Slot) -> _Rank:
         has_resets = self._space.profile.resets_system
