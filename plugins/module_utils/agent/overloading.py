@@ -61,8 +61,14 @@ def surge_state(check: bool, run: str) -> Answer:
 def strain(check: bool, units: Sequence[str], sender: str) -> Answer:
     """Return how some units fare, and how often the firewall names the address of the load's sender."""
     running = processes.of_units(units)
-    waiting = waiting_connections(try_tool("ss", "-Hlnp", "--tcp", "--unix").stdout)
-    sockets = [one for one in list_sockets() if one.peer_address != sender]  # it keeps idle ones open
+    waiting: Counter[int] = Counter()
+    sockets = []
+    for within in _network_namespaces(running):
+        with contextlib.suppress(RuntimeError):  # its container has ended
+            waiting += waiting_connections(try_tool(*within, "ss", "-HlnpmO", "--tcp", "--unix").stdout)
+            sockets += [
+                one for one in list_sockets(within) if one.peer_address != sender
+            ]  # it keeps idle ones
     failed = re.findall(
         r"^(\S+): Failed with result", supervising.journal_of("--boot", UNIT_FAILED), re.MULTILINE
     )
@@ -86,11 +92,22 @@ def strain(check: bool, units: Sequence[str], sender: str) -> Answer:
     }
 
 
+def _network_namespaces(running: Sequence[processes.Process]) -> list[list[str]]:
+    """Return the command that enters each namespace of some processes, which may be in containers."""
+    commands = {}
+    for process in running:
+        path = processes.PROC / str(process.pid) / "ns/net"
+        with contextlib.suppress(OSError):
+            commands[path.readlink()] = ["nsenter", f"--net={path}"]
+    return list(commands.values())
+
+
 def waiting_connections(listing: str) -> Counter[int]:
-    """Return, by process, the connections that wait at its listeners in the output of `ss`. Pure."""
+    """Return, by process, the connections that wait at its listeners, or have been dropped there. Pure."""
     waiting: Counter[int] = Counter()
-    for queued, users in re.findall(r"^\S+ +LISTEN +(\d+) (.*)", listing, re.MULTILINE):
-        waiting.update(dict.fromkeys(map(int, re.findall(r'",pid=(\d+),fd=', users)), int(queued)))
+    for queued, rest in re.findall(r"^\S+ +LISTEN +(\d+) (.*)", listing, re.MULTILINE):
+        count = int(queued) + sum(map(int, re.findall(r"skmem:\(.*,d(\d+)\)", rest)))
+        waiting.update(dict.fromkeys(map(int, re.findall(r'",pid=(\d+),fd=', rest)), count))
     return waiting
 
 

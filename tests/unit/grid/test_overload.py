@@ -89,6 +89,6 @@ def test_a_pass_needs_a_site_that_has_given_way_and_recovered(is_late, idle, bac
 def test_each_process_of_a_listener_has_its_queue():
     listing = (
         'tcp   LISTEN 129 128 0.0.0.0:80 0.0.0.0:* users:(("app",pid=7,fd=3),("app",pid=8,fd=3))\n'
-        'u_str LISTEN 2   128 /run/app.sock 99 * 0 users:(("app",pid=7,fd=4))\n'
+        'u_str LISTEN 2   128 /run/app.sock 99 * 0 users:(("app",pid=7,fd=4)) skmem:(r0,rb1,t0,bl0,d40)\n'
     )
-    assert waiting_connections(listing) == {7: 131, 8: 129}
+    assert waiting_connections(listing) == {7: 171, 8: 129}

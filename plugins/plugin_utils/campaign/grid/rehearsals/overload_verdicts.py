@@ -53,7 +53,7 @@ class UnitStrain(BaseModel):
     """Its unclean exits, which only systemd counts. A worker may also end on purpose, after so many jobs."""
     restarts: Figure
     waiting: Figure
-    """The connections that it has yet to accept."""
+    """The connections that it has yet to accept, and all that have found its queue full."""
     held: Figure
     """Those from within the site that it has accepted, less those that it has opened."""
     cpu_s: Annotated[dict[Text, Figure], Field(max_length=10 * MAX_ENTRIES)]
@@ -113,8 +113,8 @@ def limits_in(overload: Overload) -> Iterator[Limit]:
     first, second = overload.during
     units = [(host, unit, state) for host, strain in second.items() for unit, state in strain.units.items()]
     for host, unit, state in sorted(units, key=lambda one: -one[2].waiting):
-        if state.waiting >= LONG_QUEUE:
-            yield Limit("workers", host, unit, f"{state.waiting:.0f} connections waited for it on {host}.")
+        if state.waiting >= overload.before[host].units.get(unit, state).waiting + LONG_QUEUE:
+            yield Limit("workers", host, unit, f"It did not accept its connections fast enough on {host}.")
     for host, unit, state in units:
         earlier = first[host].units.get(unit, state).cpu_s
         used_s = max((cpu_s - earlier.get(pid, cpu_s) for pid, cpu_s in state.cpu_s.items()), default=0.0)
@@ -153,7 +153,7 @@ def overload_verdict(overload: Overload, origins: Sequence[Origin]) -> tuple[Ite
         return Item.model_validate(item.model_dump() | {"sentence": sentence, **fields}), f"{story}; {ending}"
 
     if _turns_sender_away(overload, limit):
-        sentence = "The site turns the one address of the load away, as it would not many users."
+        sentence = f"A rate limit or a ban may have turned the one address of the load away ({step.error})."
         return Item(name=NAME, status=Status.NOT_CHECKED, sentence=sentence), f"turned away at {rate}"
     host, unit = next(dead_units(overload), ("", ""))
     # A watchdog may end a unit that only the machine has starved, but the site must recover from anything.
