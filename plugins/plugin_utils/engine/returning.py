@@ -69,6 +69,14 @@ def watching_return(run: Run, hosts: Hosts, user: User, maps: RunMaps | None) ->
     return beside(watch, run.plan.serving_again is not None)
 
 
+def lacks_answers(samples: Sequence[Sample], failing: float) -> bool:
+    """Return whether over a share of the requests between some samples had no answer. Pure."""
+    if not samples:
+        return False
+    sent, answered = (samples[-1][name] - samples[0][name] for name in ("sent", "answered"))
+    return bool(sent - answered > failing * sent + 1)  # the last one may be under way
+
+
 class Serving:
     """Follows the progress of a run's generators, each time that it is asked."""
 
@@ -84,11 +92,13 @@ class Serving:
     def is_down(self) -> bool:
         """Return whether too many requests of the last seconds have had no answer, however slow."""
         self._take_sample()
+        return lacks_answers(window(self._samples, SERVING_S), self._run.plan.outage.failing)
+
+    def has_answered_since(self, from_s: float) -> bool:
+        """Return whether the site has not been down for some seconds, all of them after some time."""
+        is_down = self.is_down()
         recent = window(self._samples, SERVING_S)
-        if not recent:
-            return False
-        sent, answered = (recent[-1][name] - recent[0][name] for name in ("sent", "answered"))
-        return bool(answered <= (1 - self._run.plan.outage.failing) * sent)
+        return bool(recent) and recent[0]["t_s"] >= from_s and not is_down
 
     def has_served_since(self, from_s: float) -> bool:
         """Return whether the requests of the last seconds have succeeded, all of them after some time."""

@@ -9,6 +9,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.agent.overloadi
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.grid.rehearsals import (
     overload_verdicts,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.returning import lacks_answers
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import (
     DIES_OF_OVERLOAD,
     STAYS_OVERLOADED,
@@ -84,6 +85,14 @@ def test_only_the_recovery_and_a_dead_unit_are_judged(change, status, kind):
 def test_a_pass_needs_a_site_that_has_given_way_and_recovered(is_late, idle, back_s):
     has_passed = item(is_late=is_late, idle=idle, back_s=back_s).status == Status.PASSED
     assert has_passed == (not is_late and idle >= overload_verdicts.LEAST_IDLE and back_s is not None)
+
+
+@pytest.mark.parametrize(
+    ("sent", "answered", "is_down"), [(5, 4, False), (5, 0, True), (100, 95, False), (100, 50, True)]
+)
+def test_a_site_is_down_only_if_it_lacks_answers_however_many_are_under_way(sent, answered, is_down):
+    samples = [{"sent": 30, "answered": 10}, {"sent": 30 + sent, "answered": 10 + answered}]
+    assert lacks_answers(samples, failing=0.1) is is_down
 
 
 def test_each_process_of_a_listener_has_its_queue():

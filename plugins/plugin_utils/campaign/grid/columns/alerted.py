@@ -17,6 +17,7 @@ from ....records.site_map import Monitor
 from ....strategy.cell_id import Row
 from ....strategy.space import Space
 from ....system.rehearse import Rehearse
+from ..column import GridCell
 from ..grid_results import Table
 from ..rehearsals.alerts.alerting import Alerting
 from ..rehearsals.alerts.monitoring import watchers
@@ -24,6 +25,7 @@ from ..rows import Target
 from .rehearsals import Rehearsal, RunningSite
 
 THE_MONITORING = Row(name="the monitoring")
+NEEDS_URL = "No alert is tried: that needs a URL as the load."
 _COLLECTOR = re.compile(r"exporter|pushgateway|telegraf|collectd|nrpe|munin-node|promtail|alloy|[-_]agent")
 """The units that only feed a monitor. It would notice their loss, and not that of the service."""
 
@@ -42,6 +44,12 @@ class Alerted(Rehearsal):
     def is_on(self, rehearse: Rehearse, space: Space) -> bool:
         """Return the key `alerts`. A time there also says that something, such as a script, would alert."""
         return rehearse.alerts is not False
+
+    def why_not_checked(self, cell: GridCell, space: Space) -> str:
+        """Return also that a command, which may take any time, does not show an outage as it happens."""
+        loads = promises_of(space.system, space.cluster).users_loads
+        has_only_urls = bool(loads) and all(load.url for load in loads)
+        return super().why_not_checked(cell, space) or ("" if has_only_urls else NEEDS_URL)
 
     def targets(self, space: Space) -> tuple[Table, Iterable[Target]]:
         """Return each tier with its service, and the first host that monitors."""

@@ -72,6 +72,11 @@ class GridTable(NamedTuple):
     meaning: str
     """What one of its rows is."""
 
+    @property
+    def is_wordy(self) -> bool:
+        """Whether it has one column, whose words are the answer, and so are never shortened."""
+        return self.head in (HEADS["alerts"], HEADS["load"])
+
     def hosts_of(self, *cells: CellResult | None) -> str:
         """Return the hosts of those cells that have hit a single one."""
         hosts = (cell.hosts[0] for cell in cells if cell and len(cell.hosts) == 1)

@@ -32,8 +32,6 @@ ROOM_IN_LINE = 30
 """The characters that a cell may have before it is shortened."""
 LISTED_HEADS = [grid_tables.HEADS[table] for table in ("connections", "site", "playbook")]
 """These tables usually have one row or one column, and then become a line."""
-WORDY_HEADS = [grid_tables.HEADS[table] for table in ("alerts", "load")]
-"""These tables have one column, whose words are the answer. So they are never shortened."""
 ESSENTIAL = ("found", "why", "where", "fix", "warning", "no fix")
 """The rows that every finding keeps."""
 LOCATING = ("cell", "cells", "fault", "log")
@@ -89,7 +87,7 @@ def grid_lines(grid: GridResults, running: Collection[CellId] = ()) -> list[str]
     cells = [cell.model_copy(update={"text": RUNNING}) if cell.id in running else cell for cell in grid.cells]
     lines: list[str] = []
     for table in grid_tables.tables(GridResults(cells=cells)):
-        if table.head in WORDY_HEADS:
+        if table.is_wordy:
             lines += _in_full(table).splitlines()
         elif table.head in LISTED_HEADS and 1 in (len(table.rows), len(table.columns)):
             lines += _as_line(table).splitlines()

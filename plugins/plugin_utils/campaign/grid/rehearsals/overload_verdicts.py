@@ -142,8 +142,10 @@ def overload_verdict(overload: Overload, origins: Sequence[Origin]) -> tuple[Ite
     limit = next(limits_in(overload), None)
     other_limit = _limit_of_twin(step)
     rate = f"{float(f'{step.rate:.2g}'):,.0f}/s"
-    gave_way = other_limit or (limit.words if limit else "the site")
-    story = f"{gave_way} gave way at {rate} in this twin"
+    if other_limit:
+        story = f"{other_limit} gave way first, at {rate}"
+    else:
+        story = f"{limit.words if limit else 'the site'} gave way at {rate} in this twin"
     why = [limit.evidence] if limit and not other_limit else []
     why += [f"Most failed requests had: {step.error}."] if step.error else []
     item = Item(name=NAME, status=Status.PASSED, sentence="")

@@ -76,7 +76,7 @@ class Overloading:
     def _await_service(self) -> float | None:
         """Return after what time the site has begun to serve steadily; None if it has not."""
         from_s = self._runner.now_s()
-        while not self._serving.has_served_since(from_s):
+        while not self._serving.has_answered_since(from_s):
             if self._runner.now_s() > from_s + RECOVERY_S + SERVING_S:
                 return None
             self._runner.pause(LOOK_S / 4)

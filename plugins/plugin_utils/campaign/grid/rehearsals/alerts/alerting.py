@@ -130,8 +130,9 @@ class Alerting:
         usual = self._usual_lines(monitoring)
         monitoring.note_calm()
         began_s = time.monotonic()
+        began_wall_s = time.time()  # `OnFailure=` may send before its host has answered
         with self._applied(fault):
-            fates = self._watch(fault, monitoring, usual)
+            fates = self._watch(fault, monitoring, usual, began_wall_s)
             has_outage = self._serving.is_down()
             if has_outage and not any(isinstance(fate, Notice) for fate in fates):
                 fates += self._about_silence(fault, monitoring, has_prometheus, began_s)
@@ -162,7 +163,7 @@ class Alerting:
 
     def _await_calm(self) -> None:
         from_s = self._runner.now_s()
-        while not self._serving.has_served_since(from_s) or self._runner.now_s() < from_s + CALM_S:
+        while not self._serving.has_answered_since(from_s) or self._runner.now_s() < from_s + CALM_S:
             if self._runner.now_s() > from_s + RECOVERY_S:
                 raise Stopped("the site does not serve before the fault")
             self._runner.pause(0.5)
@@ -181,17 +182,19 @@ class Alerting:
         notifications = (one for one in self._standing_in.notifications() if one.wall_s >= since_s)
         return [Message(one.wall_s, callers.get(one.caller, one.caller), one.host) for one in notifications]
 
-    def _watch(self, fault: _Fault, monitoring: Monitoring, usual: Collection[Line]) -> list[Fate]:
+    def _watch(
+        self, fault: _Fault, monitoring: Monitoring, usual: Collection[Line], began_s: float
+    ) -> list[Fate]:
         """Wait until someone is told, or no monitor is likely to tell anyone any more."""
         from_s = self._runner.now_s()
-        began_s = settled_s = time.time()
+        settled_s = time.time()
         is_settled = not fault.may_fail_over
         # A script that the user knows of is no monitor to the testbed, and may run anywhere.
         senders = self._run.plan.members if self._within_s else [one.host for one in monitoring.others]
         while True:
             self._runner.pause(LOOK_S)
             now_s = time.time()
-            has_served = self._serving.has_served_since(from_s)
+            has_served = self._serving.has_answered_since(from_s)
             if not is_settled:
                 settled_s = now_s
                 is_settled = has_served or now_s > began_s + UNSTATED_LIMIT_S
