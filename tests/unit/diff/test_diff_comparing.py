@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+from unittest import mock
 from xml.etree import ElementTree
 
 import pytest
@@ -20,6 +21,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.diff import fin
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diff.blame import Blame
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diff.cells import JOBS, cells_for
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diff.comparing import compare
+from ansible_collections.foundation.testbed.plugins.plugin_utils.diff.deploying import is_much_longer
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diff.difference import Difference, Grade
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diff.findings import after_boot
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diff.records import Booted
@@ -339,3 +341,9 @@ def test_a_hosts_text_stays_text():
     )
     assert not re.search(r"(?<!\\)(<script|\[a)", words.markdown(result))
     assert ElementTree.fromstring(words.junit_xml(result))[0].get("failures") == "2"
+
+
+@pytest.mark.parametrize(("base_s", "is_own"), [(0, True), (10, True), (20, False), (30, False)])
+def test_an_outage_is_the_bases_only_if_that_is_nearly_as_long(base_s, is_own):
+    run, of_base = (mock.Mock(**{"outcome.site.cost.longest_s": outage_s}) for outage_s in (30, base_s))
+    assert is_much_longer(run, of_base) is is_own
