@@ -62,11 +62,12 @@ def test_a_url_can_search_for_its_limit(site):
     scenario = {"name": "limit", "system": NAME, "duration": "40s", "workload": workload}
     (site / "limit.yml").write_text(yaml.safe_dump(scenario))
     call(site, "run", "limit.yml")
-    steps = Results.read(max((site / "runs").glob("*-limit"))).steps
+    steps = Results.read(max((site / "runs").glob("*-limit"))).load.steps
     assert 50 < max(step.rate for step in steps if step.held) < 250  # its pools serve 160 a second
 
 
 def test_a_sound_pool_recovers_from_overload_and_a_leaking_one_does_not(site):
+    """It needs an idle machine, or that gives way first."""
     choose_mistakes(site)
     assert [item.status for item in rehearse(site, NAME, "overload", 0).rehearsal.items] == ["passed"]
     choose_mistakes(site, "leaking pool")
