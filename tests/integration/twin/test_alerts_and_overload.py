@@ -82,7 +82,7 @@ def test_monit_and_on_failure_count_and_their_silence_fails_only_with_a_limit(tm
     with cluster(folder, "monit"):
         call(folder, "grid", "--only", "alerted", timeout_s=900)
         texts = {cell.row: cell.text for cell in last_campaign(folder).grid.cells if cell.column == "alerted"}
-        assert texts["lb"].startswith("mail") and texts["web"].startswith(("pager.example.net", "mail"))
+        assert texts["lb"].startswith("mail") and texts["web"].startswith("pager.example.net")
         choose_mistakes(folder, "idle rule", monitoring="monit")
         change_system(folder, "monit", rehearse={"alerts": "30s"})
         assert kinds(rehearse(folder, "monit", "alerts", 10, nodes=["lb1"], unit="haproxy")) == {NOT_ALERTED}

@@ -46,7 +46,8 @@ def when_paused(value, otherwise=0.0):
 def test_a_correct_site_gets_each_cell_once_and_passes():
     grid = Simulation(space_of(site({"allow_outages": True}, rehearse={"replacement": {"cache": {}}})))
     cells = grid.summary.grid.possible
-    assert {cell.text for cell in cells if cell.column != "overloaded"} == {"0 s"}
+    # An overload causes its outage on purpose, so its cell shows none.
+    assert {cell.column: cell.text for cell in cells if cell.text != "0 s"} == {"overloaded": "passed"}
     assert {"power cut", "replaced"} <= {cell.column for cell in cells}
     assert {"cold start", "disk full", "cut", "after a reboot"} <= {cell.column for cell in cells}
     purposes = [job.about.trial.purpose for job in grid.jobs if not job.about.trial.cells]
