@@ -36,7 +36,7 @@ from ..plugin_utils.diff.findings import Findings
 from ..plugin_utils.diff.git import Git, NoBase
 from ..plugin_utils.diff.result import NAME, DiffResult
 from ..plugin_utils.diff.revisions import Revisions
-from ..plugin_utils.diff.side import DiffLabs, Side
+from ..plugin_utils.diff.side import TREES, DiffLabs, Side
 from ..plugin_utils.diff.trees import Sources
 from ..plugin_utils.inputs.exit_status import STATUS_OF_VERDICT, ExitStatus, failed_task
 from ..plugin_utils.inputs.fields import short_name
@@ -105,10 +105,10 @@ class ActionModule(ControllerAction):
             yield
         finally:
             labs.remove(keeps_base=True)
-            if project := Project.of(self._cluster_file):
-                name = labs.old.testbed_id
-                ProjectLab(testbed_id=name, written_id=name, project=project).write(labs.old.state_dir)
             for lab in labs:
+                if project := Project.of(self._cluster_file):
+                    name = lab.testbed_id
+                    ProjectLab(testbed_id=name, written_id=name, project=project).write(lab.state_dir)
                 give_back(lab, os.getpid())
 
     def _compare(self, labs: DiffLabs) -> dict[str, Any]:
@@ -203,6 +203,7 @@ class ActionModule(ControllerAction):
         return Side(
             name,
             lab,
+            TREES / lab.testbed_id,
             free_subnet(lab, 1, taken=[*networks, *filter(None, [taken])]),
             sources.top,
             Path.cwd().resolve().relative_to(sources.top),

@@ -106,10 +106,15 @@ class DiffSteps:
             self._forget_removed_hosts()
             sight = self._look(hosts, is_patient=not problems)
             sight.missing_programs = [] if problems else self._missing_programs(hosts)
+            own_sight = None
+            if self._request.may_become_base and not problems:
+                own_sight = self._looker(hosts, edited_paths=()).look([])
+                own_sight.failed_units = failures
         sight.failed_units = failures
         sight.load_problem = problems[0].partition(": ")[2] if problems else ""
         read_files = list(ReadFiles.read(self.paths.home).paths)
-        record = Checked(sight=sight, origins=read_origins(self.paths.home), read_files=read_files)
+        origins = read_origins(self.paths.home)
+        record = Checked(sight=sight, origins=origins, read_files=read_files, own_sight=own_sight)
         handover.hand_over(self._folder, record)
         return not problems
 
@@ -217,7 +222,7 @@ class DiffSteps:
 
     def _look(self, hosts: Hosts, is_patient: bool) -> Sight:
         """Return a sight, and if that has a problem and one `is_patient`, a later one."""
-        looker = self._looker(hosts)
+        looker = self._looker(hosts, self._request.paths)
         base = self._request.base
         sight = looker.look(base)
         deadline_s = time.monotonic() + SETTLE_S
@@ -226,7 +231,7 @@ class DiffSteps:
             sight = looker.look([*base, sight])
         return sight
 
-    def _looker(self, hosts: Hosts) -> Looker:
+    def _looker(self, hosts: Hosts, edited_paths: Sequence[str]) -> Looker:
         cluster = self.cluster
         inputs = stored(self.paths.secrets)
         names, paths = names_and_paths([load.request for load in loads_of(cluster) if load.request])
@@ -242,7 +247,7 @@ class DiffSteps:
             self.lab.site.twin.users or ["root"],
             {name: login_port(name, inputs.inventory) if inputs else "22" for name in playing},
             [*names, *standing_in_of(self.lab, self.paths, self.variables).ordered_names()],
-            [*paths, *self._request.paths],
+            [*paths, *edited_paths],
         )
 
     def _missing_programs(self, hosts: Hosts) -> list[MissingProgram]:

@@ -1,6 +1,9 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Deploy the base once, and keep its disks with all that is known about it."""
+"""Deploy the base once, and keep its disks with all that is known about it.
+
+A change on fresh hosts is kept in the same way. Once it is merged, it is the base, and needs no deployment.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +20,7 @@ from ...module_utils.linux.files import write_text
 from ..twin.handover import Played
 from .deploying import failed_playbooks
 from .git import NoBase
-from .records import Booted, Checked, KeptBase, Request
+from .records import Booted, Checked, KeptBase, Request, WrittenTree
 from .revisions import Revisions
 from .side import Side
 
@@ -33,7 +36,13 @@ def kept_base(lab: LabPaths, key: str) -> KeptBase | None:
     except FileNotFoundError, ValidationError, LabError:
         return None
     can_boot = state.has(state.names()) and all(Path(image).is_dir() for image in images)
-    return base if base.key == key and can_boot else None
+    return base if base.tree.key == key and can_boot else None
+
+
+def take_over(fresh: LabPaths, old: LabPaths) -> None:
+    """Let the change that the `fresh` lab has kept replace the base of the `old` one."""
+    remove_kept_state(old)
+    fresh.kept.rename(old.kept)
 
 
 def keep(base: KeptBase, lab: LabPaths) -> None:
@@ -44,7 +53,7 @@ def keep(base: KeptBase, lab: LabPaths) -> None:
 def deploy_base(side: Side, revisions: Revisions) -> KeptBase:
     """Deploy the base on fresh hosts, boot them, and keep them. The lab stays up. Raises NoBase."""
     remove_kept_state(side.lab)
-    revisions.write_base(side, side.tree)
+    tree = revisions.write_base(side, side.tree)
     fills = revisions.has_open_lines
     with side.playing("diff_fresh", request=Request(), testbed_fills=fills, testbed_keep=True) as step:
         played = step.await_record(Played)
@@ -60,10 +69,17 @@ def deploy_base(side: Side, revisions: Revisions) -> KeptBase:
         raise NoBase(f"The base does not serve: {checked.sight.load_problem}")
     if status or not (checked and booted):
         raise NoBase(f"The base does not deploy. {step.last_words}")
+    return keep_as_base(side, revisions, tree, checked, booted)
+
+
+def keep_as_base(
+    side: Side, revisions: Revisions, tree: WrittenTree, checked: Checked, booted: Booted
+) -> KeptBase:
+    """Make a base of the disks that a side's lab has just kept."""
     base = KeptBase(
-        key=revisions.base_key,
+        tree=tree,
         deployed_wall_s=time.time(),
-        checked=checked,
+        checked=checked.model_copy(update={"sight": checked.own_sight or checked.sight, "own_sight": None}),
         booted=booted,
         system_text=revisions.read_system_text(side),
     )

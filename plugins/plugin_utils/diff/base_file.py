@@ -57,6 +57,15 @@ class BaseFile:
         if self.secret in vault_passwords:
             raise InputError(Mistake(KEY_VARIABLE, given="the password of a vault", allowed=allowed))
 
+    def has(self, base_key: str) -> bool:
+        """Return whether the file is that of a base. Only its start is read."""
+        decryptor = Cobblestone256Decryptor(*self._key_and_context(base_key))
+        try:
+            with self.path.open("rb") as file:
+                return bool(decryptor.update(file.read(PIECE_BYTES)))
+        except FileNotFoundError, InvalidTag:
+            return False
+
     def save(self, base_key: str) -> None:
         """Replace the file with the lab's kept state; raises LabError or OSError."""
         state = TwinState(self.lab.kept)

@@ -8,11 +8,11 @@ import threading
 import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor, wait
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from ...module_utils.words import counted
-from .base import deploy_base, kept_base
+from .base import deploy_base, kept_base, take_over
 from .base_file import BaseFile
 from .difference import Difference, Grade
 from .exercised import unexercised
@@ -68,6 +68,8 @@ class DiffRun:
     def _known_base(self) -> KeptBase | None:
         """Return the base that this machine has kept, or else the one in the cache."""
         key = self.revisions.base_key
+        if kept_base(self.fresh.lab, key):
+            take_over(self.fresh.lab, self.old.lab)
         base = kept_base(self.old.lab, key)
         if base or not (self.cache and self.cache.path.exists()):
             return base
@@ -83,7 +85,12 @@ class DiffRun:
         self._together(FreshHosts(self.fresh, self.revisions, None, self.findings, True, tuple).run)
 
     def _with_base(self, base: KeptBase, is_base_new: bool) -> None:
-        self.revisions.filled_text = base.system_text
+        self.revisions.deployed_base = base
+        if base.tree.home != self.old.home.name:  # it was a change on the fresh hosts
+            self.old, self.fresh = (
+                replace(self.old, home=self.fresh.home),
+                replace(self.fresh, home=self.old.home),
+            )
         findings = self.findings
         old = OldHosts(
             self.old,
@@ -109,8 +116,8 @@ class DiffRun:
                 self._fresh_has_ended.set()
 
         self._together(on_old_hosts, on_fresh_hosts)
-        if self.cache and (is_base_new or not self.cache.path.exists()):
-            self.cache.save(base.key)
+        if self.cache and (is_base_new or not self.cache.has(base.tree.key)):
+            self.cache.save(base.tree.key)
         if old.read_files or fresh.read_files:  # else a failure has kept the playbooks from the rest
             read = {*base.checked.read_files, *old.read_files, *fresh.read_files}
             read.update(self.revisions.edited_inventories)

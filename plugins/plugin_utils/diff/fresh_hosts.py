@@ -7,8 +7,10 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
+from ...module_utils.containers.kept_state import remove_kept_state
 from ..twin.handover import Played
 from ..users_ansible.outcome import TaskResult
+from .base import keep_as_base
 from .blame import Blame
 from .comparing import compare
 from .deploying import failed_playbooks
@@ -40,14 +42,12 @@ class FreshHosts:
     def run(self) -> None:
         """Add the problems that only fresh hosts show to the findings."""
         self.findings.doing["fresh hosts"] = "deploying the change"
-        self.revisions.write_change(self.side, self.side.tree, on_old_hosts=False)
         differences = self._deploy(is_of_change=True)
         result = self.findings.result
         new = [one for one in differences if one.grade != Grade.SHOWN and not result.knows(one)]
         problems = [one for one in new if one.grade == Grade.PROBLEM and not one.reason_in(result.accepted)]
         if problems and self.base and not self.is_base_new:  # a download or a package may have changed since
             self.findings.doing["fresh hosts"] = "deploying the base"
-            self.revisions.write_base(self.side, self.side.tree)
             of_base = {one.key for one in self._deploy(is_of_change=False) if one.grade == Grade.PROBLEM}
             for problem in (one for one in problems if one.key in of_base):
                 problem.grade = Grade.NOT_CHECKED if problem.subject == "deployment" else Grade.OF_BASE
@@ -55,19 +55,32 @@ class FreshHosts:
         self.findings.add(new, STAGE)
 
     def _deploy(self, is_of_change: bool) -> list[Difference]:
-        """Deploy what the side's folder has, and return how it differs from the kept base."""
+        """Deploy the change or the base, and return how it differs from the kept base."""
+        side = self.side
+        revisions = self.revisions
         base = self.base
+        remove_kept_state(side.lab)
+        if is_of_change:
+            tree = revisions.write_change(side, side.tree, on_old_hosts=False)
+        else:
+            tree = revisions.write_base(side, side.tree)
         sights = [base.checked.sight] if base else []
-        request = Request(base=sights, paths=self.revisions.paths)
+        request = Request(base=sights, paths=revisions.paths, may_become_base=is_of_change)
         if base:
             request.tiers = base.booted.tiers
-        with self.side.playing(
-            "diff_fresh", request=request, testbed_fills=self.revisions.has_open_lines
+        fills = revisions.has_open_lines
+        with side.playing(
+            "diff_fresh", request=request, testbed_fills=fills, testbed_keep=is_of_change
         ) as step:
             played = step.await_record(Played)
             checked = step.await_record(Checked)
             booted = step.await_record(Booted)
-        remove_lab(self.side.lab)
+            has_kept = is_of_change and step.await_end() == 0
+        if has_kept and checked and booted and revisions.has_own_proposals(booted.tiers):
+            keep_as_base(side, revisions, tree, checked, booted)
+        else:
+            remove_kept_state(side.lab)
+        remove_lab(side.lab)
         self.findings.doing.pop("fresh hosts")
         sights += self.await_old_hosts()
         if played and is_of_change:
@@ -83,7 +96,7 @@ class FreshHosts:
             of_base = ([*sights, base.booted.sight], base.booted.boot) if base else ([], None)
             differences += after_boot(*of_base, booted or Booted(problem=step.last_words))
         origins = base.checked.origins if base else []
-        edited = self.revisions.edited
+        edited = revisions.edited
         return explained(
             differences, Blame(sights, origins, checked.sight, checked.origins, played.tasks, edited, True)
         )

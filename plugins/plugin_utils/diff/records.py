@@ -22,6 +22,8 @@ class Checked(BaseModel):
     sight: Sight
     origins: list[Origin] = []
     read_files: list[str] = []
+    own_sight: Sight | None = None
+    """The same site without the paths and protocols of any base, so that it can become one itself."""
 
 
 class Tiers(BaseModel):
@@ -71,12 +73,22 @@ class Request(BaseModel):
     upgrades: bool = False
     looks_again: bool = False
     """Whether a look and a boot follow the deployment under load."""
+    may_become_base: bool = False
+
+
+class WrittenTree(BaseModel):
+    """A revision as files. Its `key` stands for all that a deployment of it is made from."""
+
+    key: str
+    home: str
+    """The name of its folder, which a playbook may have written into a file."""
+    file_times_s: dict[str, int]
 
 
 class KeptBase(BaseModel):
-    """What is known about a base whose disks are kept. Its `key` stands for all that it was made from."""
+    """What is known about a base whose disks are kept."""
 
-    key: str
+    tree: WrittenTree
     deployed_wall_s: float
     checked: Checked
     booted: Booted

@@ -25,8 +25,9 @@ from ..version import VERSION
 from . import own_files
 from .exercised import edited_lines
 from .git import NoBase
+from .records import KeptBase, Tiers, WrittenTree
 from .side import Side
-from .trees import Sources, link_surroundings
+from .trees import Sources, checksum_of_files, link_surroundings
 
 
 @dataclass
@@ -47,8 +48,9 @@ class Revisions:
     """The new lines of each changed file that is not the testbed's, by its path from `folder`."""
     paths: list[str] = field(default_factory=list)
     """What may be the paths of URLs in these files."""
-    filled_text: str = ""
-    """The base's `system.yml` after its first deployment."""
+    base_key: str = ""
+    """What a kept base must have been made from."""
+    deployed_base: KeptBase | None = None
 
     def __post_init__(self) -> None:
         """Read the files of the change, which also stand for those of a base that is not known."""
@@ -59,7 +61,7 @@ class Revisions:
     def compare(self, side: Side) -> None:
         """Find out how the working tree differs from the base; raises NoBase."""
         tree = self._empty(side, side.next_tree)
-        self.sources.write_base(tree)
+        self.sources.write_base(tree, {})
         self.changes = self.sources.changes_from(tree)
         if self.sources.base is None:
             return
@@ -70,16 +72,37 @@ class Revisions:
             own_files.cluster_of_base(self._base_cluster, self._cluster)
         except (InputError, KeyError, TypeError, AttributeError) as error:
             raise NoBase(f"The base has no usable {self.cluster_file} or {self.system_file}.") from error
+        self.base_key = self._key(tree, self._base_cluster, self._base_text)
         for path in self.changes:
-            if path not in (self.cluster_file, self.system_file) and not self._is_for_testbed(path):
+            if not (self._is_rewritten(path) or self._is_for_testbed(path)):
                 before, after = (_start_of(top / path) for top in (tree, self.sources.top))
                 self.edited[os.path.relpath(path, self.folder)] = edited_lines(before, after)
                 self.paths += [one for one in paths_in(after) if not is_of_file_system(one)]
+
+    def _is_rewritten(self, path: Path) -> bool:
+        return path in (self.cluster_file, self.system_file)
 
     def _is_for_testbed(self, path: Path) -> bool:
         """Return whether a file is one of the schemas or scenarios that `testbed new` writes."""
         project = self.cluster_file.parent.parent.parent
         return any(path.is_relative_to(project / name) for name in (".testbed-schemas", "scenarios"))
+
+    def _key(self, tree: Path, cluster: Mapping[str, Any], system_text: str) -> str:
+        """Return what a revision is deployed from. That is not its commit, which a merge replaces."""
+        files = (path for path in self.sources.sources_in(tree) if not self._is_rewritten(path))
+        parts = [
+            VERSION,
+            core_checksum(),
+            checksum_of_files(tree, files),
+            own_files.cluster_of_base(cluster, self._cluster),
+            {key: value for key, value in _parse(system_text).items() if key != own_files.ACCEPTED},
+            _open_lines(system_text),
+        ]
+        return sha256(ascii(parts).encode()).hexdigest()
+
+    def _written(self, side: Side, tree: Path, key: str) -> WrittenTree:
+        times = {str(path): int((tree / path).lstat().st_mtime) for path in self.sources.sources_in(tree)}
+        return WrittenTree(key=key, home=side.home.name, file_times_s=times)
 
     @property
     def edited_inventories(self) -> list[str]:
@@ -96,14 +119,6 @@ class Revisions:
         return own_files.new_acceptances(self.base_system if is_known else {}, self.system)
 
     @property
-    def base_key(self) -> str:
-        """What a kept base must have been made from."""
-        cluster = own_files.cluster_of_base(self._base_cluster, self._cluster)
-        commit = self.sources.base.commit if self.sources.base else ""
-        unfilled = self._base_text if _is_open(self._base_text) else ""
-        return sha256(repr([VERSION, core_checksum(), commit, cluster, unfilled]).encode()).hexdigest()
-
-    @property
     def limits_key(self) -> str:
         """Stands for the system by which the base's cells are judged."""
         return checksum(own_files.with_limits_of(self.system, self.base_system))
@@ -111,25 +126,44 @@ class Revisions:
     @property
     def has_open_lines(self) -> bool:
         """Whether the first deployment has to fill in the units or the load."""
-        return _is_open(self._base_text) and not self.filled_text
+        return bool(_open_lines(self._base_text)) and not self.deployed_base
 
-    def write_base(self, side: Side, tree: Path) -> None:
+    def has_own_proposals(self, tiers: Tiers) -> bool:
+        """Return whether the change, with some `tiers`, has run with the lines that `up` would fill in.
+
+        It gets those of the base, which fit only as long as it has the same units and the same gaps.
+        """
+        base = self.deployed_base
+        open_lines = _open_lines(self._system_text)
+        if open_lines != _open_lines(self._base_text):
+            return False
+        return not (base and open_lines) or tiers.groups == base.booted.tiers.groups
+
+    def write_base(self, side: Side, tree: Path) -> WrittenTree:
         """Write the base, which the limits of the change will judge; raises NoBase or OSError."""
-        self.sources.write_base(self._empty(side, tree))
-        text = self.filled_text or self._base_text
-        system = own_files.with_limits_of(self.system, _parse(text)) if self.filled_text else _parse(text)
+        self._write_files_of_base(side, tree)
+        written = self._written(side, tree, self.base_key)
+        text = self.deployed_base.system_text if self.deployed_base else self._base_text
+        system = own_files.with_limits_of(self.system, _parse(text)) if self.deployed_base else _parse(text)
         self._finish(side, tree, own_files.cluster_of_base(self._base_cluster, self._cluster), system, text)
+        return written
 
-    def write_change(self, side: Side, tree: Path, on_old_hosts: bool) -> None:
+    def write_change(self, side: Side, tree: Path, on_old_hosts: bool) -> WrittenTree:
         """Write the working tree; raises NoBase or OSError."""
-        self.sources.write_base(self._empty(side, tree))
+        self._write_files_of_base(side, tree)
         self.sources.apply(self.changes, tree)
+        written = self._written(side, tree, self._key(tree, self._cluster, self._system_text))
         cluster = self._cluster
         if on_old_hosts:
             cluster = own_files.cluster_on_old_hosts(self._base_cluster, cluster)
-        filled = _parse(self.filled_text) if self.filled_text else self.base_system
+        filled = _parse(self.deployed_base.system_text) if self.deployed_base else self.base_system
         system = own_files.with_proposals(self.system, self.base_system, filled)
         self._finish(side, tree, cluster, system, self._system_text)
+        return written
+
+    def _write_files_of_base(self, side: Side, tree: Path) -> None:
+        times = self.deployed_base.tree.file_times_s if self.deployed_base else {}
+        self.sources.write_base(self._empty(side, tree), times)
 
     def read_system_text(self, side: Side) -> str:
         """Return the `system.yml` in a side's folder."""
@@ -183,8 +217,8 @@ def _as_yaml(data: Mapping[str, Any]) -> str:
     return yaml.dump(dict(data), Dumper=yaml.CSafeDumper, sort_keys=False, allow_unicode=True)
 
 
-def _is_open(text: str) -> bool:
-    return any(has_line(text.encode(), line) for line in (OPEN_UNITS, OPEN_LOAD, OPEN_STORES))
+def _open_lines(text: str) -> list[str]:
+    return [line for line in (OPEN_UNITS, OPEN_LOAD, OPEN_STORES) if has_line(text.encode(), line)]
 
 
 def _replace(file: Path, text: str) -> None:

@@ -46,7 +46,10 @@ class Interrupted(Exception):
 
 
 class DiffLabs(NamedTuple):
-    """The labs with the `old` and with the `fresh` hosts. The base is the kept state of the first."""
+    """The labs with the `old` and with the `fresh` hosts.
+
+    The base is the kept state of the first. The second keeps the last change, which may be the next base.
+    """
 
     old: LabPaths
     fresh: LabPaths
@@ -68,9 +71,9 @@ class DiffLabs(NamedTuple):
             remove_lab(lab)
             remove_tree(TREES / lab.testbed_id)
             shutil.rmtree(lab.failures, ignore_errors=True)
+            if not keeps_base:
+                remove_kept_state(lab)
         remove_tree(self.shared)
-        if not keeps_base:
-            remove_kept_state(self.old)
         for folder in (TREES, self.shared.parent):
             with contextlib.suppress(OSError):  # other twins may have theirs there
                 folder.rmdir()
@@ -136,6 +139,8 @@ class Side:
 
     name: str
     lab: LabPaths
+    home: Path
+    """The folder with all its files."""
     subnet: str
     top: Path
     project: Path
@@ -143,11 +148,6 @@ class Side:
     shared: Path
     logs: Path
     interrupted: Callable[[], bool]
-
-    @property
-    def home(self) -> Path:
-        """The folder with all its files."""
-        return TREES / self.lab.testbed_id
 
     @property
     def tree(self) -> Path:

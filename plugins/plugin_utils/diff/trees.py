@@ -8,12 +8,12 @@ such as installed roles or a vault's password, is only linked, and is the same f
 
 from __future__ import annotations
 
-import filecmp
 import os
 import shutil
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
+from hashlib import file_digest, sha256
 from pathlib import Path
 
 from ..cluster.repository_checksum import is_litter
@@ -38,8 +38,11 @@ class Sources:
         """Return the same working tree, in which every file is new."""
         return replace(self, base=None)
 
-    def write_base(self, tree: Path) -> None:
-        """Fill an empty folder with the base; raises NoBase or OSError."""
+    def write_base(self, tree: Path, file_times_s: Mapping[str, int]) -> None:
+        """Fill an empty folder with the base. A file without a given time gets that of the commit.
+
+        Raises NoBase or OSError.
+        """
         if self.git and self.base:
             self.git.export(self.base.commit, tree)
             for folder in self.own_folders:
@@ -48,7 +51,12 @@ class Sources:
                 if not os.path.lexists(tree / folder):
                     self._copy((path for path in self._working if path.is_relative_to(folder)), tree)
             for path in _files_in(tree):
-                os.utime(tree / path, (self.base.time_s, self.base.time_s), follow_symlinks=False)
+                time_s = file_times_s.get(str(path), self.base.time_s)
+                os.utime(tree / path, (time_s, time_s), follow_symlinks=False)
+
+    def sources_in(self, tree: Path) -> list[Path]:
+        """Return the files of a revision that has been written into a folder."""
+        return sorted(filter(self._is_source, _files_in(tree)))
 
     def is_in_base(self, path: Path) -> bool:
         """Return whether the base has a file of its own."""
@@ -56,9 +64,9 @@ class Sources:
 
     def changes_from(self, base_tree: Path) -> list[Path]:
         """Return the files that the working tree has added, changed or removed."""
-        before = set(filter(self._is_source, _files_in(base_tree)))
+        before = set(self.sources_in(base_tree))
         kept = before & self._working
-        changed = {path for path in kept if not _are_equal(base_tree / path, self.top / path)}
+        changed = {path for path in kept if _content(base_tree / path) != _content(self.top / path)}
         removed = {
             path for path in before - kept if not os.path.lexists(self.top / path) or self._is_folder(path)
         }
@@ -112,6 +120,11 @@ class Sources:
             shutil.copy(self.top / path, tree / path, follow_symlinks=False)
 
 
+def checksum_of_files(tree: Path, paths: Iterable[Path]) -> str:
+    """Return the checksum of all that git would commit of some files."""
+    return sha256(ascii([(str(path), _content(tree / path)) for path in paths]).encode()).hexdigest()
+
+
 def link_surroundings(top: Path, tree: Path) -> None:
     """Give a tree the neighbours of the user's repository, to which a path such as `../roles` leads."""
     for original, copy in zip(top.parents, tree.parents, strict=False):
@@ -146,7 +159,9 @@ def _remove_with_empty_parents(path: Path, tree: Path) -> None:
         folder.rmdir()
 
 
-def _are_equal(one: Path, other: Path) -> bool:
-    if one.is_symlink() or other.is_symlink():
-        return one.is_symlink() and other.is_symlink() and one.readlink() == other.readlink()
-    return os.access(one, os.X_OK) == os.access(other, os.X_OK) and filecmp.cmp(one, other, shallow=False)
+def _content(path: Path) -> tuple[str, str]:
+    """Return the kind of a file, with its checksum or its target."""
+    if path.is_symlink():
+        return "link", str(path.readlink())
+    with path.open("rb") as file:
+        return "program" if os.access(path, os.X_OK) else "file", file_digest(file, sha256).hexdigest()

@@ -127,6 +127,12 @@ def test_a_base_comes_back_with_its_own_image_and_is_never_written_in_plain(save
     assert (saved.lab.kept / "password").read_text() == "hunter2-hunter2"
 
 
+def test_a_file_says_which_base_it_has(saved):
+    assert (saved.has("key"), saved.has("other")) == (True, False)
+    saved.path.unlink()
+    assert not saved.has("key")
+
+
 @pytest.mark.parametrize("damage", ["key", "secret", "cut", "flipped", "longer", "empty"])
 def test_a_damaged_or_foreign_file_leaves_nothing(saved, damage):
     content = saved.path.read_bytes()

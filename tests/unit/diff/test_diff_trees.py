@@ -45,7 +45,7 @@ def trees_of(sources, folder):
     base, change = folder / "base", folder / "change"
     for tree in (base, change):
         tree.mkdir()
-        sources.write_base(tree)
+        sources.write_base(tree, {})
     changes = sources.changes_from(base)
     sources.apply(changes, change)
     for tree in (base, change):
