@@ -17,6 +17,7 @@ def list_jobs(check: bool) -> Answer:
     """Describe the timers and the jobs of cron and anacron."""
     jobs = list(timers.timer_jobs())
     jobs += [*cron_jobs.table_jobs(), *cron_jobs.periodic_jobs(jobs), *anacron.anacron_jobs()]
+    jobs += timers.missing_rotation()
     return {"jobs": [job._asdict() for job in jobs]}
 
 

@@ -21,6 +21,7 @@ from ..lab.site_node import NETWORK_UNIT
 from ..paths import AGENT, ENROLMENT, RUNS, STATE
 from . import image_layers
 from .changed_files import copy_attributes, find_changes
+from .copy_program import COPY
 
 STAYING = (AGENT.parent, RUNS, ENROLMENT.with_name("lock.json"))
 """What does not go back: the agent, the records of runs, and the operator's lock.
@@ -34,8 +35,6 @@ APT_CACHE = Path("var/cache/apt/pkgcache.bin")
 """A quarter of a small server's copy; apt rebuilds it in a moment from the `srcpkgcache.bin` beside it."""
 # A command that outlived a killed testbed would disturb the next one.
 _TIED = ("setpriv", "--pdeathsig", "KILL")
-# It keeps holes and hard links. Only `--preserve` makes the loss of an extended attribute an error.
-_COPY = ("cp", "--archive", "--preserve=xattr", "--reflink=auto")
 MAX_PATHS = 2000
 """If more have changed, a restore replaces all files."""
 BOOT_ID = Path("/proc/sys/kernel/random/boot_id")
@@ -228,11 +227,11 @@ def _all_but(root: Path, left_out: Collection[Path]) -> Iterator[Path]:
 def _copy_paths(source: Path, paths: Sequence[Path], target: Path) -> None:
     """Copy some paths in one command, which keeps their hard links."""
     if paths:
-        run([*_TIED, "env", f"--chdir={source}", *_COPY, "--parents", "--", *map(str, paths), str(target)])
+        run([*_TIED, "env", f"--chdir={source}", *COPY, "--parents", "--", *map(str, paths), str(target)])
 
 
 def _copy(source: Path, target: Path, *options: str, within: Sequence[str] = ()) -> None:
-    run([*_TIED, *within, *_COPY, *options, "--no-target-directory", "--", str(source), str(target)])
+    run([*_TIED, *within, *COPY, *options, "--no-target-directory", "--", str(source), str(target)])
 
 
 def _remove(*paths: Path) -> None:

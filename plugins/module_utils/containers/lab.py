@@ -20,7 +20,7 @@ from ..lab.paths import LabPaths
 from ..lab.site_network import SiteNetwork
 from ..lab.ssh_greeting import answers_ssh
 from ..shortfall import joined
-from . import apparmor, kernel_limits, kernel_modules, shared_mount
+from . import apparmor, copy_program, kernel_limits, kernel_modules, shared_mount
 from .node import Node
 from .shared_disk import SharedDisk
 from .twin_state import TwinState, files_in_lab
@@ -101,7 +101,7 @@ class Lab:
         began = time.monotonic()
         if change.start:
             kernel_limits.require(len(specs), len(change.start) - len(change.remove))
-            _require_modules(specs)
+            _require_for_twin(specs)
         try:
             if not standing:  # a mount over the folder would hide those of existing nodes
                 shared_mount.ensure(self.paths.home)
@@ -133,7 +133,7 @@ class Lab:
         Raises LabError or OSError, and then leaves nothing.
         """
         kernel_limits.require(len(specs), len(specs))
-        _require_modules(specs)
+        _require_for_twin(specs)
 
         def create(spec: NodeSpec) -> None:
             files = files_in_lab(spec, self.paths.testbed_id, is_monitored)
@@ -243,9 +243,12 @@ class Lab:
             Node(self.paths, name).destroy()
 
 
-def _require_modules(specs: Sequence[NodeSpec]) -> None:
-    runs_containers = any(spec.site and spec.site.runs_containers for spec in specs)
-    if runs_containers and (shortfalls := kernel_modules.shortfalls()):
+def _require_for_twin(specs: Sequence[NodeSpec]) -> None:
+    sites = [spec.site for spec in specs if spec.site]
+    shortfalls = copy_program.shortfalls() if sites else []
+    if any(site.runs_containers for site in sites):
+        shortfalls += kernel_modules.shortfalls()
+    if shortfalls:
         raise LabError(joined(shortfalls))
 
 

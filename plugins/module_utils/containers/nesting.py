@@ -22,10 +22,7 @@ FILTER = "bpf_filter.py"
 
 
 def nested(nspawn: Sequence[str], paths: NodePaths) -> list[str]:
-    """Return a node's command with what the engines need, and create the files that it names.
-
-    The node gets cgroup v2 on any machine. It could lift its own limits if it had v1 to write to.
-    """
+    """Return a node's command with what the engines need, and create the files that it names."""
     for name, mode in STORES.items():
         (paths.stores / name).mkdir(mode, parents=True, exist_ok=True)
     paths.layers.mkdir(exist_ok=True)
@@ -33,7 +30,7 @@ def nested(nspawn: Sequence[str], paths: NodePaths) -> list[str]:
     write_below(paths.home, FILTER, program.decode(), 0o600)
     python = SYSTEM_PYTHON if Path(SYSTEM_PYTHON).exists() else sys.executable
     return [
-        *("env", "SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1", python, "-IS", str(paths.home / FILTER)),
+        *(python, "-IS", str(paths.home / FILTER)),
         nspawn[0],
         "--system-call-filter=bpf",
         "--capability=CAP_IPC_LOCK",

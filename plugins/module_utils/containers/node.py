@@ -27,7 +27,7 @@ from ..linux.files import text_of
 from ..node_names import node_label
 from ..paths import CONTAINER, CONTAINER_IMAGES, SHARED_VOLUMES
 from ..waiting import wait_until
-from . import apparmor, disk, freezer, nesting, processors
+from . import apparmor, cgroup_version, disk, freezer, nesting, processors
 from .deployed_disk import DeployedDisk
 from .disk_limit import DiskLimit, can_limit
 from .shared_disk import SharedDisk
@@ -156,8 +156,10 @@ class Node:
     def boot_command(self, limits: Limits) -> list[str]:
         """Return the command that runs the node; in a twin, this writes the script that it names."""
         links = self.site_links()
+        needs_v2 = cgroup_version.needs_v2(self.paths.root, self._runs_containers())
+        setting = cgroup_version.WITH_V2 if needs_v2 else ()
         if links is None:
-            return self._nspawn(f"--network-bridge={bridge.bridge_name(self.lab.testbed_id)}")
+            return [*setting, *self._nspawn(f"--network-bridge={bridge.bridge_name(self.lab.testbed_id)}")]
         options = ["--private-network", "--network-namespace-path=/proc/self/ns/net"]
         if own := self._processors(limits):
             options.append(f"--cpu-affinity={','.join(map(str, own))}")
@@ -168,7 +170,7 @@ class Node:
         write_below(
             self.paths.home,
             script.name,
-            links.boot_script(nspawn, apparmor.ensure(self.lab.testbed_id)),
+            links.boot_script([*setting, *nspawn], apparmor.ensure(self.lab.testbed_id)),
             0o600,
         )
         return ["sh", "-e", str(script)]

@@ -25,6 +25,7 @@ from ..lab.site_node import NETWORK_UNIT, UNITS, SiteNode, network_unit
 from ..linux.files import read_json
 from ..paths import ENROLMENT
 from ..record_format import FORMAT
+from .copy_program import COPY
 from .deployed_disk import DeployedDisk
 
 DEPLOYED = "deployed.json"
@@ -129,7 +130,7 @@ class TwinState:
 
 
 def _copy(sources: Sequence[Path], target: Path) -> None:
-    run(["cp", "--archive", "--preserve=xattr", "--reflink=auto", "--", *map(str, sources), str(target)])
+    run([*COPY, "--", *map(str, sources), str(target)])
 
 
 def files_in_lab(spec: NodeSpec, testbed_id: str, is_monitored: bool) -> Mapping[str, Optional[str]]:

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Optional
 
-from ..containers import kernel_limits, kernel_modules
+from ..containers import copy_program, kernel_limits, kernel_modules
 from ..containers.node import Node
 from ..host import packages
 from ..lab import bridge, owner
@@ -19,6 +19,7 @@ from ..lab.cgroup import NodeGroup, systemd_is_init
 from ..lab.command import LabError
 from ..lab.image import TOOLS
 from ..lab.paths import LabPaths
+from ..lab.privileges import privilege_shortfalls
 from ..linux.tools import add_system_tools, missing_packages
 from ..shortfall import Shortfall, package_shortfalls
 from ..vms import kvm, libvirt
@@ -38,6 +39,7 @@ class WantedLab:
     bridge: Optional[str] = None
     vm_image: Optional[str] = None
     vm_packages: Sequence[str] = ()
+    is_twin: bool = False
     runs_containers: bool = False
 
     @property
@@ -78,6 +80,8 @@ def lab_notes(lab: WantedLab) -> Iterator[str]:
 def _container_shortfalls(lab: WantedLab) -> Iterator[Shortfall]:
     if not systemd_is_init():
         yield from _raised_by(NodeGroup(lab.testbed_id, lab.hosts[0]).require_controllers)
+    if lab.is_twin and not privilege_shortfalls():
+        yield from copy_program.shortfalls()
     if lab.runs_containers:
         yield from kernel_modules.shortfalls()
     if stopped := [name for name in lab.hosts if not Node(lab.paths, name).running()]:

@@ -15,8 +15,10 @@ from pathlib import Path
 from typing import Any, Optional
 
 from ..linux.service_units import systemctl
+from ..linux.tools import missing_packages
 from . import supervising, watching
 from .job import RUNNING, Job, JobState, mentions_acme, scripts_in
+from .open_logs import ROTATIONS
 from .schedules import EVERY_MINUTE
 
 HOUSEKEEPING = ("foundation-testbed-*", "systemd-tmpfiles-clean.timer", "anacron.timer", "*@.timer")
@@ -50,6 +52,16 @@ def timer_jobs() -> Iterator[Job]:
             is_repeated = timer.get("TimersCalendar") or "OnUnit" in timer.get("TimersMonotonic", "")
             if timer.get("LoadState") != "masked" and (is_repeated or timer.get("LoadState") != "loaded"):
                 yield _job_of(name, timer, user)
+
+
+def missing_rotation() -> Iterator[Job]:
+    """Yield a job that cannot be judged if the host has rules for logrotate, but not the program.
+
+    A server usually comes with it, so the host's image may be the only one to lack it.
+    """
+    if any(ROTATIONS.glob("*")) and missing_packages({"logrotate": "logrotate"}):
+        obstacle = f"the host has rules in {ROTATIONS}, but no logrotate; add that to its image"
+        yield Job("logrotate", {"obstacle": obstacle}, [])
 
 
 def _manager(user: str) -> Sequence[str]:

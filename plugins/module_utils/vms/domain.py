@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import hashlib
 import math
+import re
 from dataclasses import dataclass
 from typing import Optional
 from xml.etree import ElementTree as ET
@@ -22,6 +23,7 @@ class Domain:
 
     It boots `kernel` and `initrd`, or without them its disk's own boot loader; `seed` is for cloud-init.
     In a twin, `site_links` has the bridge and the MAC address of each further interface.
+    `tsc_khz` is the rate of the hypervisor's time stamp counter, which an emulated machine shares.
     """
 
     name: str
@@ -31,6 +33,7 @@ class Domain:
     bridge: str
     console: str
     kvm: bool
+    tsc_khz: int
     kernel: Optional[str] = None
     initrd: Optional[str] = None
     seed: Optional[str] = None
@@ -46,7 +49,7 @@ class Domain:
         if self.kernel is None or self.initrd is None:
             ET.SubElement(system, "boot", dev="hd")
         else:
-            _texts(system, kernel=self.kernel, initrd=self.initrd, cmdline=_cmdline(self.kvm))
+            _texts(system, kernel=self.kernel, initrd=self.initrd, cmdline=_cmdline(self.kvm, self.tsc_khz))
         features = ET.SubElement(top, "features")
         ET.SubElement(features, "acpi")
         if not self.kvm:
@@ -87,9 +90,19 @@ def mac_address(name: str) -> str:
     return "52:54:00:" + ":".join(digest[i : i + 2] for i in (0, 2, 4))
 
 
-def _cmdline(kvm: bool) -> str:
+def counter_rate_khz(cpuinfo: str) -> int:
+    """Return the rate of the time stamp counter; 0, for which a kernel measures it, if it is unknown. Pure.
+
+    The MHz in /proc/cpuinfo follow the load, but on x86 the BogoMIPS are twice that rate.
+    """
+    bogomips = re.search(r"^bogomips\s*: ([\d.]+)$", cpuinfo, re.MULTILINE)
+    return round(float(bogomips[1]) * 500) if bogomips else 0
+
+
+def _cmdline(kvm: bool, tsc_khz: int) -> str:
     """Return the kernel parameters; a machine that panics reboots after a second."""
-    emulated = "" if kvm else f" {EMULATED}"
+    # If a busy host pauses the kernel while that measures the rate, its clock runs too fast or too slowly.
+    emulated = "" if kvm else f" {EMULATED} tsc_early_khz={tsc_khz}"
     console = "console=ttyS0 quiet systemd.show_status=0"
     return f"root=/dev/vda rw {console} net.ifnames=0 mitigations=off panic=1{emulated}"
 

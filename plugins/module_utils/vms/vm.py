@@ -26,7 +26,7 @@ from ..linux.files import text_of
 from ..waiting import wait_until
 from . import libvirt
 from .boot_kernel import DISK, KernelBoot
-from .domain import Domain, domain_name
+from .domain import Domain, counter_rate_khz, domain_name
 from .guest_speed import measure_start_s
 
 THREADS = 16
@@ -164,6 +164,7 @@ class VmLab:
             bridge=self.bridge,
             console=str(self.paths.node(spec.name).console),
             kvm=kvm,
+            tsc_khz=counter_rate_khz(text_of(Path("/proc/cpuinfo"))),
             site_links=tuple((self.site.bridge_for_machines(link.network), link.mac) for link in links),
             **self.boot.parts(spec, folder),
         )

@@ -38,7 +38,7 @@ QUOTED_LINES = 3
 def failed_playbooks(played: Played) -> Difference:
     """Return the failure of some playbooks."""
     failed = [task for task in played.tasks if task.status in ("failed", "unreachable")]
-    lines = [line.strip() for line in played.reason.splitlines() if line.strip()]
+    lines = [line.strip() for line in played.reason.splitlines() if any(map(str.isalnum, line))]
     difference = Difference(
         grade=Grade.PROBLEM, subject="deployment", title="Ansible stops without a failed task"
     )

@@ -15,6 +15,7 @@ from ..records.stood_in import StoodIn
 from ..records.without_effect import checked_settings
 from . import admission
 from .answers import Answer, problem_of
+from .clock_wait import await_clock
 from .hosts import Host, Provider
 from .run import Run
 from .user import User
@@ -44,7 +45,7 @@ def preflight(run: Run, host: Host, before_reset: bool = False) -> Answer:
     if host.settings.provider == "container":  # containers share this machine's clock
         return {**answer, "clock": {"offset_ms": 0.0, "error_ms": 0.0}}
     try:
-        return {**answer, "clock": host.read_clock()}
+        return {**answer, "clock": await_clock(host.read_clock)}
     except ValueError as error:
         return {"failed": True, "msg": f"its clock cannot be read: {error}"}
 

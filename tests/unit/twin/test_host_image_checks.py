@@ -6,9 +6,11 @@ from __future__ import annotations
 
 import gzip
 import lzma
+import os
 from pathlib import Path
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.containers import cgroup_version
 from ansible_collections.foundation.testbed.plugins.module_utils.monitor.plain_exporter import traffic_metrics
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.cluster_warnings import (
     cluster_warnings,
@@ -191,3 +193,23 @@ def test_a_host_without_node_exporter_reports_its_traffic():
         'node_network_receive_bytes_total{device="eth0"} 1234',
         'node_network_transmit_bytes_total{device="eth0"} 678',
     ]
+
+
+@pytest.mark.parametrize(
+    ("systemd", "is_machine_on_v2", "runs_containers", "needs_v2"),
+    [
+        (257, False, False, False),
+        (258, False, False, True),
+        (252, True, False, True),
+        (252, False, True, True),
+    ],
+)
+def test_a_node_gets_cgroup_v2_unless_both_it_and_its_machine_work_with_v1(
+    tmp_path, monkeypatch, systemd, is_machine_on_v2, runs_containers, needs_v2
+):
+    library = f"usr/lib/{os.uname().machine}-linux-gnu/systemd/libsystemd-shared-{systemd}.so"
+    write_root(tmp_path, {library: ""})
+    monkeypatch.setattr(
+        cgroup_version, "CONTROLLERS_OF_V2", tmp_path / (library if is_machine_on_v2 else "no")
+    )
+    assert cgroup_version.needs_v2(tmp_path, runs_containers) == needs_v2

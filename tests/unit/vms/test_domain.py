@@ -10,6 +10,7 @@ from xml.etree import ElementTree as ET
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.vms.domain import (
     Domain,
+    counter_rate_khz,
     domain_name,
     mac_address,
 )
@@ -21,7 +22,7 @@ def described(**changes):
     asked = {
         "name": "tb-vm-n1", "memory_bytes": 384 * 2**20, "cpus": 1.0, "disk": "/lab/disk.qcow2",
         "kernel": "/images/vmlinuz", "initrd": "/lab/initrd.cpio", "bridge": "tb-vm",
-        "console": "/lab/console.log", "kvm": False,
+        "console": "/lab/console.log", "kvm": False, "tsc_khz": 2445405,
     }  # fmt: skip
     return ET.fromstring(Domain(**{**asked, **changes}).xml())
 
@@ -46,6 +47,12 @@ def test_only_without_kvm_is_it_emulated(kvm, kind, cpu):
     assert (top.find("features/tcg") is None) == kvm
     assert ("tsc=reliable" in top.findtext("os/cmdline")) != kvm
     assert ("norandmaps" in top.findtext("os/cmdline")) != kvm
+    assert ("tsc_early_khz=2445405" in top.findtext("os/cmdline")) != kvm
+
+
+def test_the_rate_of_the_counter_does_not_follow_the_processors_present_speed():
+    assert counter_rate_khz("cpu MHz\t\t: 800.000\nbogomips\t: 4890.81\n") == 2445405
+    assert counter_rate_khz("processor\t: 0\n") == 0
 
 
 @given(st.text(st.characters(codec="utf-8", exclude_categories=("C",)), min_size=1))

@@ -53,7 +53,9 @@ def test_no_package_breaks_out_of_the_script(names):
 
 
 def test_a_machine_boots_its_own_loader_and_sees_the_seed():
-    xml = Domain("tb-vm-n1", 2**29, 1.0, "/lab/d", "br0", "/lab/c", kvm=False, seed="/lab/seed.iso").xml()
+    xml = Domain(
+        "tb-vm-n1", 2**29, 1.0, "/lab/d", "br0", "/lab/c", kvm=False, tsc_khz=0, seed="/lab/seed.iso"
+    ).xml()
     assert '<boot dev="hd" />' in xml
     assert "<kernel>" not in xml
     assert "/lab/seed.iso" in xml

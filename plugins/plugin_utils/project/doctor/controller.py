@@ -82,6 +82,7 @@ def wanted_lab(variables: Variables) -> WantedLab:
         bridge=variables.get("testbed_bridge"),
         vm_image=variables.get("testbed_vm_image"),
         vm_packages=list(variables.get("lab_vm_packages", defaults["lab_vm_packages"])),
+        is_twin=bool(variables.get("testbed_is_twin")),
         runs_containers=bool(variables.get("testbed_runs_containers")),
     )
 

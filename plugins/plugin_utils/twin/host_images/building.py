@@ -40,7 +40,7 @@ FOR_APT = ("packages", "debs", "sources")
 SERVER_BASE = (*BASE_PACKAGES, "passwd", "sed", "util-linux")
 """What the base of a Debian node has, and what a small image may have lost."""
 PLATFORM = "linux"
-STEPS_VERSION = 2
+STEPS_VERSION = 3
 """Increase this when the steps in `completing` change the resulting file system."""
 
 ImageKeys = Mapping[str, Any]

@@ -24,6 +24,9 @@ CONTAINER_HABITS = (
 REFUSAL = re.compile(r"not in twin\.downloads|access was denied|TLS fatal alert", re.IGNORECASE)
 """How apt reports that the proxy has refused a request, over HTTP and over TLS."""
 SSH_UNITS = ("ssh.service", "sshd.service")
+NEW_SUDO = "sudo-rs"
+DNF_TIMER = "dnf-makecache.timer"
+"""Like apt's timers, it would only ask for repositories that are closed."""
 
 
 def complete_with_apt(layer: Layer, packages: Sequence[str]) -> None:
@@ -47,8 +50,9 @@ def add_with_apt(layer: Layer, wanted: Recipe, of_testbed: Sequence[str]) -> Non
         layer.add_sources(wanted.get("sources", ()), files)
         _update(layer)
         lacking = set(of_testbed) - set(_available(layer, of_testbed))
+        default_sudo = _default_sudo(layer)
     packages = [package for package in wanted["packages"] if package not in lacking]
-    layer.install_all(packages, wanted.get("enabling", ()), files)
+    layer.install_all([*packages, *default_sudo], wanted.get("enabling", ()), files)
 
 
 def take_as_it_is(layer: Layer, wanted: Recipe) -> None:
@@ -72,10 +76,16 @@ def _available(layer: Layer, packages: Sequence[str]) -> list[str]:
     return [package for package in packages if package_name(package) in known]
 
 
+def _default_sudo(layer: Layer) -> list[str]:
+    """Return sudo-rs if it is the `sudo` of this release's servers. It refuses some rules of the original."""
+    needs = layer.run("sh", "-c", "LC_ALL=C apt-cache depends --important ubuntu-minimal || true")
+    return [NEW_SUDO] if NEW_SUDO in needs.split() else []
+
+
 def _finish_base(root: Path) -> None:
     """Give the root a node's settings, and let its own ssh server start at boot."""
     # Playbooks for Ubuntu restart its resolver.
-    customise(root, [unit for unit in MASKED_UNITS if unit != RESOLVER_UNIT])
+    customise(root, [unit for unit in (*MASKED_UNITS, DNF_TIMER) if unit != RESOLVER_UNIT])
     wants = f"{UNITS}/multi-user.target.wants"
     is_socket_enabled = path_below(root, f"{UNITS}/sockets.target.wants/ssh.socket").is_file()
     units = [unit for unit in SSH_UNITS if path_below(root, f"lib/systemd/system/{unit}").is_file()]

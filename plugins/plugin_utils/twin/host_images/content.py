@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
+from ....module_utils.containers.cgroup_version import systemd_version
 from ....module_utils.lab.apt_entries import entries_in
 from ....module_utils.lab.apt_sources import mirror_lists
 from ....module_utils.lab.root_files import path_below, read_below
@@ -50,7 +51,7 @@ def missing_parts(root: Path, is_vm: bool = False) -> list[str]:
     python = _python_version(root)
     if python and python < OLDEST_PYTHON:
         missing.append("Python {}.{} (/usr/bin/python3 is {}.{})".format(*OLDEST_PYTHON, *python))
-    systemd = _systemd_version(root)
+    systemd = systemd_version(root)
     if systemd and systemd < OLDEST_SYSTEMD:
         missing.append(f"systemd {OLDEST_SYSTEMD} (it has {systemd})")
     return missing + [name for name in PROGRAMS if not has_program(root, name)]
@@ -60,14 +61,6 @@ def _python_version(root: Path) -> tuple[int, int] | None:
     """Return the version in the name of the program that python3 leads to, if it has one."""
     version = re.search(r"python(\d)\.(\d{1,2})m?$", path_below(root, FILES["Python"]).name)
     return (int(version[1]), int(version[2])) if version else None
-
-
-def _systemd_version(root: Path) -> int | None:
-    for folder in ("lib/systemd", "usr/lib64/systemd"):
-        for name in _names_in(root, folder):
-            if version := re.match(r"libsystemd-shared-(\d{3})", name):
-                return int(version[1])
-    return None
 
 
 def repositories(root: Path) -> list[AptSource]:
