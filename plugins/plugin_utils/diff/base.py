@@ -61,7 +61,7 @@ def deploy_base(side: Side, revisions: Revisions) -> KeptBase:
         booted = step.await_record(Booted)
         status = step.await_end()
     if played and played.status:
-        failure = failed_playbooks(played)
+        failure = failed_playbooks(played, {})
         raise NoBase(
             f"The base does not deploy. {' '.join([f'{failure.title}:', *failure.where, failure.log])}"
         )

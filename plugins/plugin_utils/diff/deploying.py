@@ -4,11 +4,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 
 from ...module_utils.services import short_name
 from ...module_utils.words import counted, duration
 from ..campaign.grid.changes import NOISE_FACTOR, NOISE_S
+from ..diagnosis.places import first_few
 from ..inputs.printable import printable
 from ..records.judgement import (
     LOAD_FAILS,
@@ -26,6 +27,7 @@ from ..records.outage import seconds_words
 from ..twin.handover import Played
 from .cells import restarted_units
 from .difference import Difference, Grade, some
+from .exercised import edits_before_failure
 from .records import UnderLoad
 from .sight import Sight
 
@@ -35,8 +37,8 @@ OUTAGES = (OUTAGE, LOAD_FAILS, NO_ANSWER)
 QUOTED_LINES = 3
 
 
-def failed_playbooks(played: Played) -> Difference:
-    """Return the failure of some playbooks."""
+def failed_playbooks(played: Played, edited: Mapping[str, Sequence[int]]) -> Difference:
+    """Return the failure of some playbooks. The task that fails is often not the one that was `edited`."""
     failed = [task for task in played.tasks if task.status in ("failed", "unreachable")]
     lines = [line.strip() for line in played.reason.splitlines() if any(map(str.isalnum, line))]
     difference = Difference(
@@ -47,7 +49,8 @@ def failed_playbooks(played: Played) -> Difference:
         hosts = [task.host for task in failed if task.place == failed[-1].place]
         difference.name = failed[-1].name
         difference.title = f"The task {failed[-1].name!r} fails on {some(hosts)}"
-        difference.where = [failed[-1].place]
+        edits = (place for place in edits_before_failure(edited, played.tasks) if place != failed[-1].place)
+        difference.where = [failed[-1].place, *first_few(f"the change has edited {one}" for one in edits)]
     if played.obstacle:
         difference.grade = Grade.UNDECIDED
         difference.title += f". {played.obstacle}"

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which of the edited files no deployment has exercised. Pure."""
+"""Which of the edited files a deployment has exercised. Pure."""
 
 from __future__ import annotations
 
@@ -51,6 +51,17 @@ def unexercised(
         yield _not_checked(
             f"{some(unread, 'file')} changed, but no playbook reads {'them' if unread[1:] else 'it'}"
         )
+
+
+def edits_before_failure(edited: Mapping[str, Sequence[int]], tasks: Sequence[TaskResult]) -> Iterator[str]:
+    """Yield the edited tasks that have run, and the other edited files of the roles that have."""
+    ran = {task.place for task in tasks if task.status != "skipped"}
+    for name, lines in edited.items():
+        of_role = _OF_ROLE.match(name)
+        if places := [place for place in dict.fromkeys(_tasks_at(name, lines, tasks)) if place in ran]:
+            yield from places
+        elif _has_any(ran, f"{of_role['role']}/" if of_role else f"{name}:"):
+            yield name
 
 
 def _has_any(places: Collection[str], start: str) -> bool:

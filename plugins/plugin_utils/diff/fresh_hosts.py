@@ -87,7 +87,7 @@ class FreshHosts:
             self.tasks = played.tasks
             self.read_files = checked.read_files if checked else ()
         if played and played.status:
-            return [failed_playbooks(played)]
+            return [failed_playbooks(played, revisions.edited)]
         if not (played and checked):
             title = f"The fresh hosts were not looked at. {step.last_words}"
             return [Difference(grade=Grade.UNDECIDED, subject="site", title=title)]

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import threading
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import NamedTuple
@@ -40,9 +40,10 @@ class _Deployment:
     played: Played
     run: UnderLoad
 
-    @property
-    def differences(self) -> list[Difference]:
-        return [failed_playbooks(self.played)] if self.played.status else list(run_differences(self.run))
+    def differences(self, edited: Mapping[str, Sequence[int]]) -> list[Difference]:
+        if self.played.status:
+            return [failed_playbooks(self.played, edited)]
+        return list(run_differences(self.run))
 
 
 class _Examined(NamedTuple):
@@ -160,7 +161,7 @@ class OldHosts:
 
     def _examine(self, step: Step, deployment: _Deployment) -> _Examined:
         """Add the differences after a deployment, and those after the boot that follows it."""
-        examined = _Examined(deployment.differences)
+        examined = _Examined(deployment.differences(self.revisions.edited))
         if deployment.played.status:
             return examined
         self._say("looking at the site")
@@ -187,7 +188,7 @@ class OldHosts:
         differences = after_boot([*base, self.base.booted.sight], self.base.booted.boot, booted)
         self.findings.add(explained(differences, blame))
         cells = cells_for(deployment.before, checked.sight, booted.tiers.groups, booted.tiers.addresses)
-        return _Examined(deployment.differences, cells, blame)
+        return _Examined(examined.suspected, cells, blame)
 
     def _blame_unless_of_base(self, suspected: Sequence[Difference], run: UnderLoad) -> None:
         """Add the troubles of a deployment. The base's own playbooks may cause them in every run."""
@@ -196,7 +197,7 @@ class OldHosts:
         of_base: dict[str, Difference] = {}
         if problems:
             with self._deploying(of_base=True) as (_step, again):
-                of_base = {one.key: one for one in again.differences} if again else {}
+                of_base = {one.key: one for one in again.differences({})} if again else {}
             if again and is_much_longer(run, again.run):
                 of_base = {key: one for key, one in of_base.items() if one.subject != "outage"}
         for difference in problems:

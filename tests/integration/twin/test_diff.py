@@ -18,6 +18,7 @@ from urllib.parse import urlsplit
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.hosts import STATE_DIR
+from ansible_collections.foundation.testbed.plugins.plugin_utils.diff.base import FILE as BASE_FILE
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diff.difference import Grade
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diff.result import NAME, DiffResult
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diff.side import TREES, DiffLabs
@@ -53,7 +54,7 @@ def site(tmp_path_factory):
     folder = write_repository(tmp_path_factory.mktemp("diff") / "site")
     yield folder
     call(folder, "down")
-    assert not labs_of(folder).old.exists
+    assert not any(lab.exists for lab in labs_of(folder))
 
 
 def diff(folder, *arguments, status):
@@ -110,6 +111,20 @@ def test_a_change_may_fail_on_only_one_kind_of_host(site, change, stage):
     (problem,) = diff(site, status=10).having(Grade.PROBLEM)
     assert (problem.subject, problem.stage) == ("deployment", stage)
     assert problem.where[0].startswith("roles/nginx/")
+    assert any(NGINX in line for line in problem.where[1:])
+
+
+def test_a_committed_change_is_the_next_base_without_another_deployment(site):
+    plant(site, "harmless")
+    diff(site, status=0)
+    of_change = (labs_of(site).fresh.kept / BASE_FILE).read_bytes()
+    commit_all(site)
+    try:
+        plant(site, "dead route")
+        assert problems(diff(site, status=10)) == {"path /ws/ 502": NGINX}
+        assert (labs_of(site).old.kept / BASE_FILE).read_bytes() == of_change
+    finally:
+        git(site, "reset", "--quiet", "--hard", "HEAD~1")
 
 
 def test_a_killed_diff_removes_its_labs(site):

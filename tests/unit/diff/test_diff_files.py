@@ -14,6 +14,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.diff import own
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diff.base_file import BaseFile
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diff.exercised import (
     edited_lines,
+    edits_before_failure,
     unexercised,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
@@ -98,6 +99,17 @@ TASKS = [task("roles/web/tasks/main.yml:2", "ok"), task("roles/web/tasks/main.ym
 )
 def test_an_edit_is_checked_only_if_a_deployment_has_used_it(name, line, is_checked):
     assert (not list(unexercised({name: [line]}, READ, TASKS))) == is_checked
+
+
+def test_a_failure_names_the_edits_that_have_run():
+    tasks = [task("roles/web/tasks/main.yml:5", "changed"), task("roles/web/handlers/main.yml:1", "failed")]
+    edited = {
+        "roles/web/tasks/main.yml": [6, 7],
+        "roles/web/files/a": [1],
+        "roles/db/files/b": [1],
+        "c.md": [1],
+    }
+    assert list(edits_before_failure(edited, tasks)) == ["roles/web/tasks/main.yml:5", "roles/web/files/a"]
 
 
 def test_a_comment_is_no_edited_line():
