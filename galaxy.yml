@@ -27,6 +27,7 @@ build_ignore:
   - action.yml
   - ansible.cfg
   - bin
+  - container
   - dist
   - examples/shop/findings
   - examples/shop/image.tar

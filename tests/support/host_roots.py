@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Images for a twin's hosts, built from Debian's packages: one as small as Docker's, and one without apt."""
+"""Images for a twin's hosts, built from Debian's packages to be like Docker's, Ubuntu's or Red Hat's."""
 
 from __future__ import annotations
 
@@ -21,6 +21,13 @@ echo 'DPkg::Post-Invoke { "rm -f /var/cache/apt/archives/*.deb"; };' > etc/apt/a
 echo 'deb http://vendor.example.org/debian bookworm main' > etc/apt/sources.list.d/vendor.list
 echo 'deb https://secure.example.org/debian bookworm main' >> etc/apt/sources.list.d/vendor.list
 touch .dockerenv
+"""
+# As on Ubuntu 26.04, whose systemd is also too new for cgroup v1.
+LIKE_NEW_UBUNTU = r"""
+mkdir srv/apt
+printf 'Package: ubuntu-minimal\nVersion: 1\nArchitecture: all\nDepends: sudo, sudo-rs\n' > srv/apt/Packages
+printf 'Filename: none.deb\nSize: 1\n' >> srv/apt/Packages
+echo 'deb [trusted=yes] file:/srv/apt ./' > etc/apt/sources.list.d/ubuntu.list
 """
 WITH_DNF = "systemd-sysv,dbus,openssh-server,python3,nftables,iproute2,dnf,python3-dnf,rpm,createrepo-c"
 # The repository has one package, whose unit serves the folder /srv.
@@ -66,6 +73,15 @@ def small_debian():
     return _cached(HABITS, build) / "image.tar"
 
 
+def root_like_new_ubuntu():
+    """Return a root archive of Debian 14, whose archive says that a server needs sudo-rs."""
+
+    def build(folder):
+        _bootstrap(folder / "root.tar", "apt", LIKE_NEW_UBUNTU, "forky")
+
+    return _cached(LIKE_NEW_UBUNTU, build) / "root.tar"
+
+
 def root_with_dnf(url):
     """Return a root archive with dnf, but neither apt nor dpkg, and the folder to serve at `url`."""
 
@@ -87,14 +103,14 @@ def _cached(recipe, build):
     return folder
 
 
-def _bootstrap(archive, packages, script):
-    """Install Debian 12 from this machine's mirror, run a script in its root, and pack that."""
+def _bootstrap(archive, packages, script, suite="bookworm"):
+    """Install Debian from this machine's mirror, run a script in its root, and pack that."""
     with tempfile.TemporaryDirectory(dir=archive.parent) as work:
         root = Path(work, "root")
         options = Path(work, "apt.conf")
         options.write_bytes(subprocess.check_output(["apt-config", "dump", "Acquire"]))
         command = ["mmdebstrap", "--quiet", "--variant=minbase", "--mode=root", f"--aptopt={options}"]
-        sources = apt_sources.write_sources("bookworm", Path(work))
-        subprocess.run([*command, f"--include={packages}", "bookworm", root, *sources], check=True)
+        sources = apt_sources.write_sources(suite, Path(work))
+        subprocess.run([*command, f"--include={packages}", suite, root, *sources], check=True)
         subprocess.run(["sh", "-ec", script], cwd=root, check=True)
         subprocess.run(["tar", "--create", "--numeric-owner", f"--file={archive}", "."], cwd=root, check=True)

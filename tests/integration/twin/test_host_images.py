@@ -8,18 +8,21 @@ import contextlib
 import functools
 import http.server
 import json
+import os
 import sys
 import threading
 from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.rehearsal import Status
 from judging import assert_judged, last_results
 from own_project import call, cluster
+from rehearsing import by_name, rehearse
 from support import ROOT, running_labs
 
 sys.path.insert(0, str(ROOT / "tests" / "support"))
-from host_roots import root_with_dnf, small_debian
+from host_roots import root_like_new_ubuntu, root_with_dnf, small_debian
 from oci_images import tar_of
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow, pytest.mark.timeout(1800)]
@@ -40,6 +43,13 @@ PLAYBOOK = """
     - apt: {name: memcached}
     - service: {name: redis-server, state: started}
 """
+PAGES_UNIT = (
+    "[Service]\nExecStart=python3 -m http.server 80\nRestart=always\n[Install]\nWantedBy=default.target"
+)
+SERVE_PAGES = [
+    {"copy": {"content": PAGES_UNIT, "dest": "/etc/systemd/system/pages.service"}},
+    {"systemd_service": {"name": "pages", "state": "started", "enabled": True, "daemon_reload": True}},
+]
 FAULTS = [
     {"type": "process", "action": "kill", "nodes": ["web1"], "at": "2s", "for": "3s"},
     {"type": "partition", "groups": {"a": ["web1"], "b": ["cache1"]}, "at": "6s", "for": "2s"},
@@ -105,6 +115,33 @@ def test_one_error_lists_all_that_an_image_without_apt_lacks_and_no_host_is_made
     call(tmp_path, "down", "-i", NAME)
 
 
+def test_a_cp_that_reads_devices_is_refused_before_any_host_is_made(tmp_path, monkeypatch):
+    write_project(tmp_path, {})
+    (tmp_path / "bin").mkdir()
+    (tmp_path / "bin/cp").write_text('#!/bin/sh\nexec /bin/cp --copy-contents "$@"\n')
+    (tmp_path / "bin/cp").chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path}/bin:{os.environ['PATH']}")
+    assert "coreutils-from-gnu" in call(tmp_path, "doctor", "-i", NAME, status=2)
+    assert "coreutils-from-gnu" in call(tmp_path, "up", "-i", NAME, status=2)
+    assert NAME not in running_labs()
+    call(tmp_path, "down", "-i", NAME)
+
+
+def test_a_host_like_the_newest_ubuntu_boots_with_its_limits_and_gets_its_sudo(tmp_path):
+    write_project(tmp_path, {"web": {"from": str(root_like_new_ubuntu())}})
+    (tmp_path / "site.yml").write_text(yaml.safe_dump([{"hosts": "web", "tasks": SERVE_PAGES}]))
+    system = {"title": NAME, "units": {"web": ["pages"]}, "load": "http://10.77.143.11/"}
+    (tmp_path / f"roles/{NAME}/system.yml").write_text(yaml.safe_dump(system))
+    with cluster(tmp_path, NAME):
+        host = (tmp_path,)
+        assert int(on(host, "web1", "systemctl --version")[1]) >= 258
+        assert int(on(host, "web1", "head -1 /proc/meminfo")[1]) <= 2**20
+        assert on(host, "web1", "visudo-rs --check > /dev/null && echo valid") == ["valid"]
+        assert on(host, "cache1", "command -v sudo-rs || true") == []
+        call(tmp_path, "run", "-i", NAME, "faults")
+        assert [fault["proved"] for fault in results(host)["faults"]] == [True] * len(FAULTS)
+
+
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
     folder = tmp_path_factory.mktemp(NAME)
@@ -162,6 +199,11 @@ def test_a_policy_that_does_not_cover_an_oom_kill_never_passes(site):
     call(site[0], "run", "-i", NAME, "oom", status=10 if systemd_sees_it else 11)
     assert results(site)["faults"][0]["proved"]
     assert_judged(last_results(site[0]), "restarts", "fail" if systemd_sees_it else "unknown")
+
+
+def test_rotation_is_not_checked_on_a_host_that_has_rules_but_no_logrotate(site):
+    rotation = by_name(rehearse(site[0], NAME, "jobs", 0))["logrotate"]
+    assert (rotation.hosts, rotation.status) == (["web1"], Status.NOT_CHECKED)
 
 
 def test_a_repository_that_is_not_listed_is_closed(site):
