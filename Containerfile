@@ -11,7 +11,7 @@ RUN apt-get update \
 
 # The user's Ansible runs in one of these. They have only its compiled libraries; see container/users-ansible.
 COPY container/users-ansible /opt/users-ansible/program
-RUN for python in /usr/bin/python3.11 python3.15; do \
+RUN mkdir /opt/users-ansible/lib && for python in /usr/bin/python3.11 python3.15; do \
       folder=/opt/users-ansible/${python##*/}; \
       $python -m venv $folder \
       && $folder/bin/pip install --no-cache-dir bcrypt cryptography MarkupSafe PyYAML \

@@ -106,15 +106,14 @@ class DiffSteps:
             self._forget_removed_hosts()
             sight = self._look(hosts, is_patient=not problems)
             sight.missing_programs = [] if problems else self._missing_programs(hosts)
-            own_sight = None
-            if self._request.may_become_base and not problems:
-                own_sight = self._looker(hosts, edited_paths=()).look([])
-                own_sight.failed_units = failures
+            as_base = None if problems else self._look_as_base(hosts)
+        if as_base:
+            as_base.failed_units = failures
         sight.failed_units = failures
         sight.load_problem = problems[0].partition(": ")[2] if problems else ""
         read_files = list(ReadFiles.read(self.paths.home).paths)
         origins = read_origins(self.paths.home)
-        record = Checked(sight=sight, origins=origins, read_files=read_files, own_sight=own_sight)
+        record = Checked(sight=sight, origins=origins, read_files=read_files, sight_as_base=as_base)
         handover.hand_over(self._folder, record)
         return not problems
 
@@ -160,9 +159,11 @@ class DiffSteps:
             if boot and not boot.missing:  # so the cells need no further boot
                 wear.note_deployed_state(self.paths)
             sight = self._look(lab.hosts, is_patient=bool(boot and not boot.missing)) if boot else Sight()
+            as_base = self._look_as_base(lab.hosts) if boot else None
         site_map = state.site_map if state and state.site_map else SiteMap()
         tiers = Tiers(groups=list(restorer.groups), site_map=site_map, addresses=dict(self.cluster.nodes))
-        handover.hand_over(self._folder, Booted(boot=boot, problem=outcome.reason, sight=sight, tiers=tiers))
+        booted = Booted(boot=boot, problem=outcome.reason, sight=sight, sight_as_base=as_base, tiers=tiers)
+        handover.hand_over(self._folder, booted)
 
     def deploy(self, runs_dir: Path) -> None:
         """Bring up a base that has just booted, look at it, and deploy the next revision under load."""
@@ -230,6 +231,10 @@ class DiffSteps:
             time.sleep(LOOK_S)
             sight = looker.look([*base, sight])
         return sight
+
+    def _look_as_base(self, hosts: Hosts) -> Sight | None:
+        """Return the sight that a later diff compares with, if this revision may become its base."""
+        return self._looker(hosts, edited_paths=()).look([]) if self._request.may_become_base else None
 
     def _looker(self, hosts: Hosts, edited_paths: Sequence[str]) -> Looker:
         cluster = self.cluster

@@ -69,6 +69,8 @@ def deploy_base(side: Side, revisions: Revisions) -> KeptBase:
         raise NoBase(f"The base does not serve: {checked.sight.load_problem}")
     if status or not (checked and booted):
         raise NoBase(f"The base does not deploy. {step.last_words}")
+    if booted.boot is None:  # whatever a later change lost at a boot would then pass
+        raise NoBase(f"The boot of the base was not seen. {booted.problem}")
     return keep_as_base(side, revisions, tree, checked, booted)
 
 
@@ -79,9 +81,13 @@ def keep_as_base(
     base = KeptBase(
         tree=tree,
         deployed_wall_s=time.time(),
-        checked=checked.model_copy(update={"sight": checked.own_sight or checked.sight, "own_sight": None}),
-        booted=booted,
+        checked=_as_base(checked),
+        booted=_as_base(booted),
         system_text=revisions.read_system_text(side),
     )
     keep(base, side.lab)
     return base
+
+
+def _as_base[Record: (Checked, Booted)](record: Record) -> Record:
+    return record.model_copy(update={"sight": record.sight_as_base or record.sight, "sight_as_base": None})

@@ -33,6 +33,7 @@ def unexercised(
     ran = {task.place for task in tasks if task.status != "skipped"}
     idle_roles = []
     unread = []
+    skipped = []
     for name, lines in edited.items():
         of_role = _OF_ROLE.match(name)
         has_tasks = bool(of_role) and f"{of_role and of_role['role']}/tasks/main.yml" in read
@@ -43,14 +44,16 @@ def unexercised(
         elif lines and of_role and of_role["part"] in ("tasks", "handlers") and not _has_any(ran, f"{name}:"):
             if of_role["part"] == "handlers" or not _only_includes(name, ran):
                 yield _not_checked(f"{name} has changed, but none of its tasks has run")
-        elif skipped := [place for place in _tasks_at(name, lines, tasks) if place not in ran]:
-            yield _not_checked(f"{some(skipped, 'task')} has changed, but every host has skipped it")
-    for role in dict.fromkeys(idle_roles):
-        yield _not_checked(f"{role} has changed, but no host plays it")
-    if unread:
-        yield _not_checked(
-            f"{some(unread, 'file')} changed, but no playbook reads {'them' if unread[1:] else 'it'}"
-        )
+        else:
+            skipped += [place for place in _tasks_at(name, lines, tasks) if place not in ran]
+    for names, noun, reason in (
+        (skipped, "task", "every host has skipped"),
+        (idle_roles, "role", "no host plays"),
+        (unread, "file", "no playbook reads"),
+    ):
+        if names:
+            pronoun = "them" if len(set(names)) > 1 else "it"
+            yield _not_checked(f"{some(names, noun)} changed, but {reason} {pronoun}")
 
 
 def edits_before_failure(edited: Mapping[str, Sequence[int]], tasks: Sequence[TaskResult]) -> Iterator[str]:

@@ -76,7 +76,7 @@ class FreshHosts:
             checked = step.await_record(Checked)
             booted = step.await_record(Booted)
             has_kept = is_of_change and step.await_end() == 0
-        if has_kept and checked and booted and revisions.has_own_proposals(booted.tiers):
+        if has_kept and checked and booted and revisions.can_become_base(booted):
             keep_as_base(side, revisions, tree, checked, booted)
         else:
             remove_kept_state(side.lab)

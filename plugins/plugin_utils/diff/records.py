@@ -22,7 +22,7 @@ class Checked(BaseModel):
     sight: Sight
     origins: list[Origin] = []
     read_files: list[str] = []
-    own_sight: Sight | None = None
+    sight_as_base: Sight | None = None
     """The same site without the paths and protocols of any base, so that it can become one itself."""
 
 
@@ -40,6 +40,7 @@ class Booted(BaseModel):
     boot: Boot | None = None
     problem: str = ""
     sight: Sight = Sight()
+    sight_as_base: Sight | None = None
     tiers: Tiers = Tiers()
 
 

@@ -25,9 +25,11 @@ from ..version import VERSION
 from . import own_files
 from .exercised import edited_lines
 from .git import NoBase
-from .records import KeptBase, Tiers, WrittenTree
+from .records import Booted, KeptBase, WrittenTree
 from .side import Side
 from .trees import Sources, checksum_of_files, link_surroundings
+
+REQUIREMENTS = "**/requirements*"
 
 
 @dataclass
@@ -128,16 +130,16 @@ class Revisions:
         """Whether the first deployment has to fill in the units or the load."""
         return bool(_open_lines(self._base_text)) and not self.deployed_base
 
-    def has_own_proposals(self, tiers: Tiers) -> bool:
-        """Return whether the change, with some `tiers`, has run with the lines that `up` would fill in.
-
-        It gets those of the base, which fit only as long as it has the same units and the same gaps.
-        """
-        base = self.deployed_base
+    def can_become_base(self, booted: Booted) -> bool:
+        """Return whether the change on fresh hosts is what a deployment of it as the base would give."""
+        # The roles that such a file asks for may be installed only after the merge.
+        has_new_requirements = any(path.full_match(REQUIREMENTS) for path in self.changes)
         open_lines = _open_lines(self._system_text)
-        if open_lines != _open_lines(self._base_text):
+        if booted.boot is None or has_new_requirements or open_lines != _open_lines(self._base_text):
             return False
-        return not (base and open_lines) or tiers.groups == base.booted.tiers.groups
+        # For its open lines, it has got the proposals of the base, which fit only the same units.
+        base = self.deployed_base
+        return not (base and open_lines) or booted.tiers.groups == base.booted.tiers.groups
 
     def write_base(self, side: Side, tree: Path) -> WrittenTree:
         """Write the base, which the limits of the change will judge; raises NoBase or OSError."""

@@ -14,7 +14,7 @@ PATIENCE_S = 12.0
 LONGEST_S = 120.0
 PAUSE_S = 1.0
 PROGRESS = 0.9
-"""A clock is being corrected once its distance has fallen to this part of what it was."""
+"""A clock is being corrected once its offset has shrunk to this fraction."""
 
 
 def await_clock(

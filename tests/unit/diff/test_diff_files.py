@@ -101,6 +101,11 @@ def test_an_edit_is_checked_only_if_a_deployment_has_used_it(name, line, is_chec
     assert (not list(unexercised({name: [line]}, READ, TASKS))) == is_checked
 
 
+def test_many_idle_roles_share_one_line():
+    edited = {f"roles/idle{number}/tasks/main.yml": [1] for number in range(24)}
+    assert len(list(unexercised(edited, [], []))) == 1
+
+
 def test_a_failure_names_the_edits_that_have_run():
     tasks = [task("roles/web/tasks/main.yml:5", "changed"), task("roles/web/handlers/main.yml:1", "failed")]
     edited = {

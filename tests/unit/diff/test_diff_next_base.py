@@ -21,6 +21,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.diff.revisions 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diff.side import Side
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diff.sight import Sight
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diff.trees import Sources
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.boots import Boot
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.open_line import OPEN_STORES
 from ansible_collections.foundation.testbed.tests.support.planted_changes import commit_all, edit
 
@@ -110,4 +111,13 @@ def test_the_proposals_of_the_base_fit_only_a_change_with_the_same_units(top, si
         commit_all(top)
     revisions = compared(side)
     revisions.deployed_base = kept(revisions.write_base(side, side.tree), side)
-    assert revisions.has_own_proposals(tiers) == fit
+    assert revisions.can_become_base(Booted(boot=Boot(), tiers=tiers)) == fit
+
+
+def test_a_change_whose_boot_was_not_seen_is_no_base(side):
+    assert not compared(side).can_become_base(Booted(problem="no answer"))
+
+
+def test_a_change_that_asks_for_other_roles_is_no_base(top, side):
+    edit(top, [("roles/requirements.yml", "", "- name: vendor.db")])
+    assert not compared(side).can_become_base(Booted(boot=Boot()))
