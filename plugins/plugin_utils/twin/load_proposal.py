@@ -234,6 +234,11 @@ def rank_of(candidate: Candidate, loaded: SiteMap | None, tier_of: Mapping[str, 
     )
 
 
+def deserves_second_look(rank: Rank, best: Rank) -> bool:
+    """Return whether a load would be the best if it reached as many tiers. A busy machine may hide one."""
+    return rank.tiers < best.tiers and rank._replace(tiers=best.tiers, units=best.units) > best
+
+
 def with_page_first(ranked: Sequence[tuple[Candidate, Rank]], site_map: SiteMap) -> list[Candidate]:
     """Return the candidates in their order, but an application's page before a store that reaches no further.
 

@@ -32,6 +32,7 @@ from .load_proposal import (
     Rank,
     as_load,
     candidates,
+    deserves_second_look,
     entrances,
     load_lines,
     outer_entrances,
@@ -131,6 +132,8 @@ class LoadSearch:
         found.sort(key=lambda one: rank_of(one, None, self._tier_of), reverse=True)
         if len(found) > 1:
             watched = [(one, self._watched_rank(one)) for one in found[:MAX_WATCHED]]
+            best = max(rank for _candidate, rank in watched)
+            watched = [(one, self._confirmed_rank(one, rank, best)) for one, rank in watched]
             found = with_page_first(sorted(watched, key=lambda pair: pair[1], reverse=True), self._idle)
         observer = self._hosts.by_name[self._observer]
         for place, candidate in enumerate(found[: 1 + MAX_ALTERNATIVES]):
@@ -145,6 +148,12 @@ class LoadSearch:
         if not loaded.has_load:  # its requests are too slow to stand out so soon
             loaded = self._cartographer.loaded(self._idle, load)
         return rank_of(candidate, loaded, self._tier_of)
+
+    def _confirmed_rank(self, candidate: Candidate, rank: Rank, best: Rank) -> Rank:
+        if not deserves_second_look(rank, best):
+            return rank
+        loaded = self._cartographer.loaded(self._idle, _as_try(candidate, self._system, self._observer))
+        return max(rank, rank_of(candidate, loaded, self._tier_of))
 
 
 def served_names(hosts: Hosts, site_map: SiteMap) -> list[str]:

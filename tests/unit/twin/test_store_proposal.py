@@ -19,6 +19,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.load_propo
     Candidate,
     Entrance,
     Probe,
+    deserves_second_look,
     rank_of,
     with_page_first,
 )
@@ -234,3 +235,13 @@ def test_a_relay_is_only_for_the_data_of_a_local_store(keys):
     assert LoadAndPromises.model_validate({"loads": {"cache": load}})
     with pytest.raises(ValueError, match=r"through|only_data"):
         LoadAndPromises.model_validate({"loads": {"cache": load | keys}})
+
+
+def test_one_glance_cannot_rank_a_backend_above_its_floating_address():
+    web = Probe(protocol="http", tls=False)
+    backend, floating = (
+        rank_of(Candidate(Entrance(("10.0.0.1",), 80, is_floating), web), None, {})
+        for is_floating in (False, True)
+    )
+    assert deserves_second_look(floating, backend._replace(tiers=2, units=2))
+    assert not deserves_second_look(backend, floating._replace(tiers=2, units=2))
