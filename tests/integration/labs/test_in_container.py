@@ -13,6 +13,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.tests.support.planted_changes import commit_all
 from ansible_collections.foundation.testbed.tests.support.python_image import import_python_image
 from support import ROOT, left_on_machine, traces_on_machine, wait_until
 
@@ -75,6 +76,7 @@ def write_site(folder):
     (folder / "password.sh").chmod(0o755)
     vault = Path(sys.executable).with_name("ansible-vault")
     subprocess.run([vault, "encrypt", "group_vars/web.yml"], cwd=folder, stdin=subprocess.DEVNULL, check=True)
+    commit_all(folder)
     for path in (folder, *folder.rglob("*")):
         os.chown(path, OWNER, OWNER)
 
@@ -86,6 +88,9 @@ def things_of(engine):
 
 def test_a_twin_lasts_from_one_command_to_the_next_and_goes_with_its_container(engine, tmp_path, monkeypatch):
     monkeypatch.setenv("VAULT_PASSWORD", "only in the environment")
+    git_setting = {"COUNT": "1", "KEY_0": "safe.directory", "VALUE_0": "*"}  # root is not the site's owner
+    for name, value in git_setting.items():
+        monkeypatch.setenv(f"GIT_CONFIG_{name}", value)
     write_site(site := tmp_path / "my site")
     monkeypatch.chdir(site)
     things = things_of(engine)
@@ -102,6 +107,9 @@ def test_a_twin_lasts_from_one_command_to_the_next_and_goes_with_its_container(e
             wait_until(lambda: any(map(has_started, site.glob("runs/*-long"))), "the start of the run", 120)
             os.killpg(run.pid, signal.SIGINT)
             assert run.wait(120) == 11
+        with (site / "site.yml").open("a") as playbook:
+            playbook.write("  - systemd_service: {name: pages, enabled: false}\n")
+        assert "pages" in call("diff", "HEAD", status=10)
         assert {path.lstat().st_uid for path in site.rglob("*")} == {OWNER}
     finally:
         call("--remove")
