@@ -1754,8 +1754,7 @@ releases:
   0.40.0:
     changes:
       breaking_changes:
-        - '``testbed up`` creates the hosts from ``image.from`` again. Those of Ubuntu
-          26.04 get ``sudo-rs``, as its servers do.'
+        - 'New hosts from an image of Ubuntu 26.04 get ``sudo-rs``, as its servers do. Run ``testbed down`` and ``testbed up`` for that.'
       bugfixes:
         - A diff no longer uses a base whose boot it has not seen, or one that was
           deployed with another ``system.yml``.
