@@ -17,14 +17,14 @@ from typing import Any, Optional, TypedDict
 from ..linux.files import lock_file
 from ..linux.tools import missing_packages
 from ..shortfall import joined, package_shortfalls
-from . import apt_sources, nspawn_remains
+from . import apt_settings, apt_sources, nspawn_remains
 from .command import LabError, run
-from .image_layer import UNITS, WITH_MACHINES_NETWORK, Layer
+from .image_layer import UNITS, Layer
 from .privileges import privilege_shortfalls
 from .root_files import path_below, vacate_below, write_below
 
 # Increase this when the steps below change the resulting file system.
-RECIPE_VERSION = 4
+RECIPE_VERSION = 5
 
 SUITE = "bookworm"
 TOOLS = {
@@ -202,8 +202,9 @@ class ImageStore:
             shutil.rmtree(path)
 
     def _build_base(self, target: Path, wanted: Recipe) -> None:
+        settings = apt_settings.of_this_machine()
         with tempfile.NamedTemporaryFile("w", suffix=".conf", dir=self.work_dir) as options:
-            options.write(run(["apt-config", "dump", "Acquire"]))
+            options.write(settings)
             options.flush()
             run(
                 [
@@ -221,17 +222,19 @@ class ImageStore:
                 ],
                 timeout_s=1800,
             )
+        apt_settings.keep_as_defaults(target, settings)
         apt_sources.copy_mirror_lists(wanted["suite"], target)
         customise(target)
         run(["systemctl", f"--root={target}", "enable", "systemd-networkd.service", "ssh.service"])
 
     def _build_layer(self, target: Path, wanted: Recipe) -> None:
-        layer = Layer(target, [self.folder / wanted["below"]], WITH_MACHINES_NETWORK)
-        with layer.mounted() as root:
-            apt_sources.copy_mirror_lists(wanted["suite"], root)  # a cached base may lack them
-            layer.add_sources(wanted.get("sources", ()), wanted.get("files", {}))
-            layer.apt_get("update")  # the base may be older than the mirror's packages
-        layer.install_all(wanted["packages"], wanted.get("enabling", ()), wanted.get("files", {}))
+        with apt_settings.machines_network(self.work_dir) as options:
+            layer = Layer(target, [self.folder / wanted["below"]], options)
+            with layer.mounted() as root:
+                apt_sources.copy_mirror_lists(wanted["suite"], root)  # a cached base may lack them
+                layer.add_sources(wanted.get("sources", ()), wanted.get("files", {}))
+                layer.apt_get("update")  # the base may be older than the mirror's packages
+            layer.install_all(wanted["packages"], wanted.get("enabling", ()), wanted.get("files", {}))
 
 
 def customise(root: Path, masked_units: Sequence[str] = MASKED_UNITS) -> None:

@@ -15,8 +15,6 @@ from .root_files import path_below, vacate_below, write_below
 
 UNITS = "etc/systemd/system"
 START_POLICY = "usr/sbin/policy-rc.d"
-WITH_MACHINES_NETWORK = ("--resolv-conf=bind-host",)
-"""The options of systemd-nspawn for an image that is trusted."""
 # No package needs these to install itself, and each is a way out of a container.
 DROPPED_CAPABILITIES = "CAP_SYS_ADMIN,CAP_NET_ADMIN,CAP_MKNOD,CAP_DAC_READ_SEARCH,CAP_SYS_BOOT"
 CONFINED = (f"--drop-capability={DROPPED_CAPABILITIES}", "--resolv-conf=off", "--timezone=off")
