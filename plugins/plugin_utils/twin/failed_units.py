@@ -23,7 +23,7 @@ from ..records.log_message import ERROR
 from ..records.origins import Origin
 from .deployed_units import FailedUnit
 from .inherited_limits import limits_behind
-from .kernel_limits import beyond_containers
+from .kernel_limits import UNITS, beyond_containers
 from .running import Survey, Unit, short_unit
 from .units_key import on_hosts
 
@@ -169,7 +169,7 @@ def _obstacle(evidence: Evidence) -> str:
         return "its host has run out of memory; raise resource_limits.memory, and create the twin again"
     if not evidence.is_container:
         return ""
-    if limit := beyond_containers("", "\n".join(lines)):
+    if limit := UNITS.get(unit.name) or beyond_containers("", "\n".join(lines)):
         return f"a container cannot {limit}; try `provider: vm`"
     for inherited in limits_behind("\n".join(lines), evidence.ceilings or {}, evidence.soft_limits or {}):
         return f"the hosts inherit this machine's limit on {inherited.subject}"

@@ -42,6 +42,15 @@ SIGNS = {
     CPU_LIMITS: r"NanoCPUs can not be set",
 }
 """The same, by a pattern in a failed task's message or a failed unit's log."""
+AUDIT = "use the kernel's audit"
+UNITS = {
+    "atopacct.service": "switch on process accounting",
+    "audit-rules.service": AUDIT,
+    "auditd.service": AUDIT,
+    "nvmf-autoconnect.service": DEVICES,
+    "ras-mc-ctl.service": "read the memory controller",
+}
+"""The same, by a packaged unit that fails in any container. Most such units skip themselves there."""
 
 
 def beyond_containers(action: str, message: str) -> str:

@@ -58,7 +58,7 @@ from .schema_links import with_schemas
 NEXT = """
 Check {cluster}, and search for FILL IN. Next, as root:
   testbed up{option}
-  testbed run{option} {name}_killed
+  testbed grid{option}
   testbed down{option}"""
 
 
@@ -83,7 +83,7 @@ def new_twin(name: str, request: TwinRequest, say: Callable[[str], object] = pri
     for warning in twin.warnings:
         say(f"\nwarning: {warning}")
     option = f" -i {Path(cluster).parent}" if has_other_clusters else ""
-    say(NEXT.format(cluster=cluster, name=name, option=option))
+    say(NEXT.format(cluster=cluster, option=option))
     return {}
 
 

@@ -230,7 +230,7 @@ def _unjudged_outage(passed: Sequence[Episode], cost_of: CostOf, space: Space) -
     if any(has_accepted_outage(fault, space) for fault in last.plan.faults):
         return "`outage.exempt` accepts its outage." if is_too_long or is_unended else ""
     if is_too_long:
-        return "Its outage is over the limit, but `longest_outage` does not cover these faults together."
+        return "Its outage is over the limit, but `longest_outage` does not apply to this cell."
     if is_unended and space.promise is None:
         needed = "`longest_outage`" if space.profile.may_extend_faults else "`attach.long_faults`"
         return f"Its outage lasted until the fault ended. Judging that needs {needed}."
