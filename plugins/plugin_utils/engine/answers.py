@@ -23,6 +23,7 @@ RETURNED = {
     "sync_if_stopped": ("synced",),
     "survey": (
         "units", "real_names", "disabled_names", "rootless_users", "ports", "addresses", "run_folders",
+        "memory_kills",
     ),
     "wake_units": (),
     "unit_needs": ("needs",),
