@@ -97,7 +97,7 @@ def _ends_chain(plan: Plan, outcome: Outcome, results: Results, records: RunReco
     if records.problems or results.aborted or shortened(plan, records):
         return True
     return bool(
-        outcome.failures
+        outcome.may_have_left_damage
         or outcome.machine.was_asked_again
         or any(judgement.doubt in HANGS for judgement in results.judgements)
         or any(check.anomalies or check.detail.undecided for check in results.checks)

@@ -286,9 +286,8 @@ class Labs:
             work.record(job, outcome, records)
             self._room.note(outcome)
             self._has_results = True
-            slot.needs_reset = (
-                job.chain == 1 or job.runs_playbooks or bool(outcome.failures or outcome.inconclusive)
-            )
+            has_ended_chain = outcome.may_have_left_damage or bool(outcome.inconclusive)
+            slot.needs_reset = job.chain == 1 or job.runs_playbooks or has_ended_chain
             slot.is_spent = slot.needs_reset and not job.only_boots
             if REDEPLOYED in outcome.remarks:
                 self._warn_once(REDEPLOYED, f" in lab {number}, as {outcome.remarks[REDEPLOYED]}")

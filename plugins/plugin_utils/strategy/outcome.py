@@ -10,7 +10,7 @@ from pydantic import BaseModel, ConfigDict, Field
 
 from ..diagnosis.diagnosis import Diagnosis
 from ..records.detection import Detection
-from ..records.judgement import HANGS, Doubt
+from ..records.judgement import HANGS, NOT_RESTARTED, Doubt
 from ..records.outage import FaultCost, ServingAgain
 from ..records.read_back import Loss
 from ..records.site_map import SiteMap, Takeover
@@ -238,6 +238,11 @@ class Outcome(_Record):
         """Return whether a recorded setting explains one of its failures, whatever has come before it."""
         diagnosis = self.explanations.diagnoses.get(kind)
         return diagnosis is not None and diagnosis.is_recorded_setting
+
+    @property
+    def may_have_left_damage(self) -> bool:
+        """Whether it has failed by more than a missing restart policy, for which the testbed stands in."""
+        return any(kind != NOT_RESTARTED or not self.is_due_to_setting(kind) for kind in self.failures)
 
     def shows(self, kind: str) -> bool | None:
         """Return whether it failed in this way; None if it did not, but was inconclusive."""

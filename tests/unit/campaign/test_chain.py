@@ -16,11 +16,13 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.chain 
     can_be_chained,
     extended,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagnosis import Diagnosis, Topic
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import judge
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.earlier_keys import (
     EARLIER,
     EarlierKeys,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import NOT_RESTARTED
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.read_back import Loss
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome_verdict import outcome_of
@@ -60,6 +62,26 @@ SPOILERS = {
 def test_a_chain_ends_after(folder, what):
     SPOILERS[what](*(judged := (Outcome(), *judge(folder, plant=False))))
     assert extended(None, 20, *judged) is None
+
+
+@pytest.mark.parametrize(
+    ("kinds", "topic", "is_down", "goes_on"),
+    [
+        ([NOT_RESTARTED], Topic.NOT_RESTARTED, False, True),
+        ([NOT_RESTARTED], Topic.NOT_RESTARTED, True, False),
+        ([NOT_RESTARTED], None, False, False),
+        ([NOT_RESTARTED, "outage"], Topic.NOT_RESTARTED, False, False),
+        (["server down"], Topic.NOT_ENABLED, False, False),
+    ],
+)
+def test_a_unit_without_a_restart_policy_ends_no_chain_if_it_runs_again(
+    folder, kinds, topic, is_down, goes_on
+):
+    outcome = Outcome(failures=dict.fromkeys(kinds, ""))
+    outcome.explanations.diagnoses = dict.fromkeys(kinds, Diagnosis(cause="a setting", topic=topic))
+    results, records = judge(folder, plant=False)
+    results.down = ["n1"] * is_down
+    assert bool(extended(None, 20, outcome, results, records)) == goes_on
 
 
 def test_a_chain_ends_before_its_large_values_fill_a_small_disk(folder):
