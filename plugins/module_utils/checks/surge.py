@@ -12,8 +12,9 @@ from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any, Callable, Optional
 
+from ..linux import own_limits
 from ..load.client_variables import without_values
 from .http_request import HttpChannel
 
@@ -26,6 +27,8 @@ LONGEST_S = 60.0
 TIMEOUT_S = 5.0
 TICK_S = 0.01
 MAX_IN_FLIGHT = 5000
+TLS_CONNECTION_BYTES = 350 * 1024
+"""asyncio gives each such connection a buffer of 256 KiB, and OpenSSL has its own."""
 FAILING_SHARE = 0.2
 """A step fails if a greater share of its requests fails or is slow."""
 LATE_S = 0.25
@@ -52,6 +55,13 @@ class Step:
         return self.sent - self.good > FAILING_SHARE * self.sent
 
 
+def most_in_flight(has_tls: bool, memory_bytes: Optional[int]) -> int:
+    """Return how many requests may be open, so that the host has half its memory for the usual load. Pure."""
+    if not (has_tls and memory_bytes):
+        return MAX_IN_FLIGHT
+    return min(MAX_IN_FLIGHT, memory_bytes // 2 // TLS_CONNECTION_BYTES)
+
+
 class Surge:
     """Requests are sent on time, whether or not answers come. Like browsers, they use idle connections again.
 
@@ -62,6 +72,7 @@ class Surge:
         self._request = request
         self._slow_s = slow_s
         self._report = report
+        self._most_in_flight = most_in_flight(request["tls"], own_limits.memory_limit())
         self._idle: list[HttpChannel] = []
         self._in_flight: set[asyncio.Future[None]] = set()
 
@@ -92,7 +103,7 @@ class Surge:
         idle_before, all_before = _machine_ticks()
         while (passed_s := time.monotonic() - began_s) < seconds:
             due = int(passed_s * step.rate) - step.sent
-            room = MAX_IN_FLIGHT - len(self._in_flight)
+            room = self._most_in_flight - len(self._in_flight)
             step.is_late |= due / step.rate > LATE_S
             for _number in range(min(due, room, int(LATE_S * step.rate))):
                 request = asyncio.ensure_future(self._send_one(step))
