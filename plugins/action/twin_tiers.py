@@ -155,6 +155,10 @@ class ActionModule(TwinAction):
             if wants_stores and (proposed or not wants_load):
                 proposed[OPEN_STORES] = search.store_lines(own.load.store_kinds if own.load else ())
         name = os.path.relpath(file)
+        if search.objection:
+            advice = f"Repair that and repeat `testbed up`, or write a load into {name}."
+            Display().display(f"load      {search.objection} {advice}")
+            return False
         if not proposed:
             Display().display(
                 f"load      No port has a start page, a store or a greeting. Write a load into {name}."

@@ -111,11 +111,12 @@ def _accepted_name(address: str, port: int, names: Sequence[str]) -> str:
 
 def _details(protocol: str, address: str, port: int, uses_tls: bool, names: Sequence[str]) -> dict[str, Any]:
     if protocol == "http":
-        pages = [page for name in ("", *names) if (page := _page(address, port, uses_tls, name))]
+        answers = [page for name in ("", *names) if (page := _page(address, port, uses_tls, name))]
+        pages = [page for page in answers if "status" not in page]
         for page in pages:
             if uses_tls and page["name"] and has_valid_certificate(address, port, page["name"]):
                 page["has_valid_certificate"] = True
-        return {"pages": pages}
+        return {"pages": pages, "error_pages": [page for page in answers if "status" in page]}
     if protocol != "redis":
         return {}
     masters = _reply(address, port, uses_tls, b"SENTINEL masters\r\n") or b""
@@ -155,7 +156,10 @@ def _reply(
 
 
 def _page(address: str, port: int, uses_tls: bool, name: str) -> Optional[dict[str, Any]]:
-    """Return the start page of a name, after any redirects within the same server; None if it has none."""
+    """Return the start page of a name, after any redirects within the same server; None if it has none.
+
+    Only a server's error has a `status`.
+    """
     path = "/"
     for _redirect in range(MAX_REDIRECTS + 1):
         try:
@@ -169,6 +173,8 @@ def _page(address: str, port: int, uses_tls: bool, name: str) -> Optional[dict[s
             return None
         if answer.status // 100 == 2:
             return {"name": name, "path": path, "checksum": zlib.crc32(body)}
+        if answer.status // 100 == 5:
+            return {"name": name, "path": path, "status": answer.status}
         is_same_scheme = target.scheme in ("", "https" if uses_tls else "http")
         if not (
             target.path.startswith("/") and is_same_scheme and target.hostname in (None, name or address)

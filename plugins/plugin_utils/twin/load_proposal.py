@@ -26,6 +26,7 @@ REACHES_MOST = "it reaches most of the site"
 NEEDS_LOGIN = "# FILL IN the login, check that this port takes writes, and remove the # before `load`:"
 NO_CONTAINS = "# Its answers share no fixed text. Add `contains` if you can, to catch error pages."
 HostName = Annotated[str, Field(pattern=r"^[a-z0-9.-]{0,253}$")]
+PagePath = Annotated[str, Field(pattern=r"^/[A-Za-z0-9_./?=&%~+-]{0,300}$")]
 
 
 class Entrance(NamedTuple):
@@ -41,9 +42,17 @@ class Page(BaseModel):
     """The start page that a web server has for a name, or without any."""
 
     name: HostName
-    path: Annotated[str, Field(pattern=r"^/[A-Za-z0-9_./?=&%~+-]{0,300}$")]
+    path: PagePath
     checksum: int
     has_valid_certificate: bool = False
+
+
+class ErrorPage(BaseModel):
+    """A start page that the server has failed to make."""
+
+    name: HostName
+    path: PagePath
+    status: Annotated[int, Field(ge=500, le=599)]
 
 
 class Probe(BaseModel):
@@ -52,6 +61,7 @@ class Probe(BaseModel):
     protocol: Literal["http", "postgresql", "mysql", "redis", "amqp", "greeting"]
     tls: bool
     pages: Annotated[list[Page], Field(max_length=20)] = []
+    error_pages: Annotated[list[ErrorPage], Field(max_length=20)] = []
     master: Annotated[str, Field(pattern=r"^[A-Za-z0-9_.-]{0,100}$")] = ""
     needs_login: bool = False
     greeting: Annotated[str, Field(pattern=r'^[A-Z0-9 *+"]{0,20}$')] = ""
@@ -258,6 +268,25 @@ def with_page_first(ranked: Sequence[tuple[Candidate, Rank]], site_map: SiteMap)
         if is_application and rank.tiers == best.tiers and (rank.is_web_site or not best.survives_one_host):
             return [candidate, *(other for other in order if other is not candidate)]
     return order
+
+
+def broken_site(probes: Mapping[Entrance, Probe], best: Candidate | None) -> str:
+    """Return a sentence on a web site that fails, if the best load would pass without it; else nothing.
+
+    That goes for a load that is no web site, and for the default page of the very same server.
+    """
+    is_web_site = best is not None and best.is_http and best.entrance.port in USUAL_PORTS.values()
+    for entrance, probe in probes.items():
+        is_default_page = best is not None and best.entrance == entrance and not best.name
+        if (
+            entrance.port in USUAL_PORTS.values()
+            and probe.error_pages
+            and (is_default_page or not is_web_site)
+        ):
+            page = max(probe.error_pages, key=lambda page: bool(page.name))
+            url = Candidate(entrance, probe, path=page.path).url()
+            return f"{url}{f' for {page.name}' if page.name else ''} answers with status {page.status}."
+    return ""
 
 
 def load_lines(ranked: Sequence[Candidate], verified: str = "") -> list[str]:

@@ -31,6 +31,7 @@ from .load_proposal import (
     Probe,
     Rank,
     as_load,
+    broken_site,
     candidates,
     deserves_second_look,
     entrances,
@@ -98,11 +99,14 @@ class LoadSearch:
         self._search = variables and StoreSearch(system, hosts, observer, idle, variables)
         self._verified = self._search.verified(self._stores) if self._search else []
         self._main: StoreLoad | None = None
+        self.objection = ""
+        """A sentence on the broken web site for which `load_lines` has proposed nothing."""
 
     def load_lines(self) -> list[str]:
         """Return the lines for the key `load`; none if the site takes no load."""
         ranked = self._ranked()
-        if not ranked:
+        self.objection = broken_site(self._probes, next(iter(ranked), None))
+        if self.objection or not ranked:
             return []
         # The best port of a store may be that of its replicas.
         alike = (one for one in ranked if one.probe.protocol == ranked[0].probe.protocol)

@@ -19,7 +19,7 @@ from own_project import call, cluster
 pytestmark = [pytest.mark.lab, pytest.mark.slow, pytest.mark.timeout(1800)]
 NAME = "cacher"
 PASSWORD = "of-the-company"
-HOSTS = "cache ansible_host=10.111.74.11\nweb ansible_host=10.111.0.12\n"
+HOSTS = "cache ansible_host=10.111.74.11\nweb ansible_host=10.111.74.12\n"
 PLAYBOOK = """
 - hosts: cache
   gather_facts: false

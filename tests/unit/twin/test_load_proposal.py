@@ -19,6 +19,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.load_propo
     Entrance,
     Probe,
     as_load,
+    broken_site,
     candidates,
     entrances,
     load_lines,
@@ -137,3 +138,25 @@ def test_a_port_that_may_be_random_is_still_asked_but_a_fixed_one_wins():
     assert rank_of(Candidate(fixed, web()), None, TIER_OF) > rank_of(
         Candidate(doubtful, web()), None, TIER_OF
     )
+
+
+@pytest.mark.parametrize(
+    ("broken_port", "best", "is_broken"),
+    [
+        (443, None, True),
+        (443, (5432, "postgresql", ""), True),
+        (443, (9100, "http", ""), True),
+        (443, (443, "http", ""), True),
+        (443, (443, "http", "www.example.org"), False),
+        (443, (80, "http", ""), False),
+        (8404, (5432, "postgresql", ""), False),
+    ],
+)
+def test_no_other_load_stands_in_for_a_web_site_that_fails(broken_port, best, is_broken):
+    def at(port):
+        return Entrance(("10.0.0.1",), port, False)
+
+    error_pages = [{"name": "lists.example.org", "path": "/lists/", "status": 500}]
+    probes = {at(broken_port): Probe(protocol="http", tls=True, error_pages=error_pages)}
+    candidate = best and Candidate(at(best[0]), Probe(protocol=best[1], tls=True), name=best[2])
+    assert bool(broken_site(probes, candidate)) == is_broken
