@@ -1754,7 +1754,8 @@ releases:
   0.40.0:
     changes:
       breaking_changes:
-        - 'New hosts from an image of Ubuntu 26.04 get ``sudo-rs``, as its servers do. Run ``testbed down`` and ``testbed up`` for that.'
+        - New hosts from an image of Ubuntu 26.04 get ``sudo-rs``, as its servers
+          do. Run ``testbed down`` and ``testbed up`` for that.
       bugfixes:
         - A diff no longer uses a base whose boot it has not seen, or one that was
           deployed with another ``system.yml``.
@@ -1779,4 +1780,27 @@ releases:
         the base of the next diff.
     fragments:
       - container.yml
+    release_date: '2027-01-08'
+  0.40.1:
+    changes:
+      bugfixes:
+        - A unit that the twin's memory limit kills during the deployment is no finding.
+        - An overload with TLS no longer uses up the memory of the host that sends
+          it.
+        - If a web site answers with a server error, ``testbed up`` says so, and proposes
+          no database or default page as the load.
+        - Nor is a packaged unit that no container can run, such as ``nvmf-autoconnect``
+          or ``atopacct``.
+        - The settings that a playbook gives apt, such as a proxy, win over those
+          of this machine.
+      minor_changes:
+        - A grid needs no reset after a unit that only lacks a restart policy.
+      release_summary: Fixes from the grids of public projects.
+      security_fixes:
+        - The images of nodes no longer keep this machine's proxy for apt, or its
+          password. Run ``testbed down`` and ``testbed up`` for that, and ``make purge``
+          or ``testbed down -e lab_container_purge_images=true`` to remove the earlier
+          images.
+    fragments:
+      - projects.yml
     release_date: '2027-01-08'

@@ -25,6 +25,8 @@ PLAYBOOK = """
   gather_facts: false
   tasks:
     - apt: {name: apt-cacher-ng, install_recommends: false}
+    - lineinfile: {path: /etc/apt-cacher-ng/acng.conf, regexp: ^Remap-, state: absent} # no other mirrors
+    - systemd: {name: apt-cacher-ng, state: restarted}
 - hosts: web
   gather_facts: false
   tasks:
