@@ -84,9 +84,12 @@ class Labs:
     """Runs the jobs of some work side by side, each in the process of a lab.
 
     Lab 1 is the user's own cluster, and the `room` decides how many copies work beside it. A copy that
-    breaks is replaced, and the copies go on if a later deployment fails in lab 1. If a system hangs, no
-    further job starts. Once all labs are quiet, that system is asked again, before any reset. A job that runs
-    alone waits in the same way. The idle copies are switched off first, as a site may spin after its fault.
+    breaks is replaced, and the copies go on if a later deployment fails in lab 1. Two such failures in a row
+    end the work.
+
+    If a system hangs, no further job starts. Once all labs are quiet, that system is asked again, before any
+    reset. A job that runs alone waits in the same way. The idle copies are switched off first, as a site may
+    spin after its fault.
     """
 
     def __init__(
@@ -110,6 +113,8 @@ class Labs:
         """1 while the user's own cluster gets no jobs."""
         self._first_lab_error: DeploymentFailed | None = None
         self._has_results = False
+        self._has_deployment_just_failed = False
+        """Whether a deployment has failed in any lab since the last result."""
 
     def __enter__(self) -> Labs:
         return self
@@ -164,6 +169,10 @@ class Labs:
                 try:
                     self._take_result(number, work)
                 except LabUnusable as error:
+                    if isinstance(error, DeploymentFailed):
+                        if self._has_deployment_just_failed:  # so it is the site, and no lab would do better
+                            raise
+                        self._has_deployment_just_failed = True
                     if number > 1:
                         self._give_up(number, error, work)
                     elif isinstance(error, DeploymentFailed) and self._has_results and self._room.most > 1:
@@ -286,6 +295,7 @@ class Labs:
             work.record(job, outcome, records)
             self._room.note(outcome)
             self._has_results = True
+            self._has_deployment_just_failed = False
             has_ended_chain = outcome.may_have_left_damage or bool(outcome.inconclusive)
             slot.needs_reset = job.chain == 1 or job.runs_playbooks or has_ended_chain
             slot.is_spent = slot.needs_reset and not job.only_boots

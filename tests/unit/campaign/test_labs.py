@@ -369,6 +369,34 @@ def test_a_deployment_that_fails_later_in_the_first_lab_leaves_the_work_to_the_c
         FirstLabFails(tmp_path).run(1)
 
 
+def test_the_work_ends_once_the_deployment_has_failed_in_two_labs_in_a_row(tmp_path):
+    class AllLabsFail(Script):
+        has_result = False
+
+        @contextlib.contextmanager
+        def open_lab(self, number, _user):
+            def run(job):
+                if job.name == "resets":
+                    raise DeploymentFailed(f"a task has failed in lab {number}")
+                return Outcome(), number
+
+            yield SimpleNamespace(check=lambda *_: {}, run=run, switch_off=lambda: None)
+
+        def left_s(self):
+            return 1000
+
+        def next_job(self, running, _needs_reset):
+            return None if running else Job("resets" if self.has_result else "passes", {}, None)
+
+        def record(self, _job, _outcome, _number):
+            self.has_result = True
+
+    script = AllLabsFail(tmp_path)
+    with pytest.raises(DeploymentFailed):
+        script.run(2)
+    assert len(script.warnings) == 1
+
+
 @pytest.mark.parametrize(("waited", "labs"), [(0.0, 8), (0.1, 5), (0.3, 2), (0.6, 1)])
 def test_a_copy_is_added_only_while_the_present_labs_hardly_wait(waited, labs):
     assert labs_after(TwinRoom(8, 2, is_given=False), flat_outcome(waited=waited)) == labs
