@@ -19,6 +19,7 @@ from ..system.store_hosts import MAX_HOSTS
 MAX_ENTRANCES = 40
 MAX_ALTERNATIVES = 3
 USUAL_PORTS = {"http": 80, "https": 443}
+GATEWAY_ERRORS = (502, 503, 504)
 WITHOUT_LOGIN = {"postgresql": "/DATABASE", "mysql": "/DATABASE", "amqp": "", "redis": ""}
 """For each store, the rest of a URL that the user must fill in."""
 CLASSIC_QUEUES = "write classic if your application uses such queues; RabbitMQ 4 does not replicate them"
@@ -66,6 +67,11 @@ class Probe(BaseModel):
     needs_login: bool = False
     greeting: Annotated[str, Field(pattern=r'^[A-Z0-9 *+"]{0,20}$')] = ""
     """How the first line of a server that speaks first begins."""
+
+    @property
+    def lacks_backends(self) -> bool:
+        """Whether it is a proxy that serves no page, as it reaches nothing behind it."""
+        return not self.pages and any(page.status in GATEWAY_ERRORS for page in self.error_pages)
 
 
 @dataclass(frozen=True)
@@ -273,16 +279,14 @@ def with_page_first(ranked: Sequence[tuple[Candidate, Rank]], site_map: SiteMap)
 def broken_site(probes: Mapping[Entrance, Probe], best: Candidate | None) -> str:
     """Return a sentence on a web site that fails, if the best load would pass without it; else nothing.
 
-    That goes for a load that is no web site, and for the default page of the very same server.
+    That goes for a load that is no web site, for the default page of the very same server, and for any load
+    beside a proxy without backends.
     """
     is_web_site = best is not None and best.is_http and best.entrance.port in USUAL_PORTS.values()
     for entrance, probe in probes.items():
         is_default_page = best is not None and best.entrance == entrance and not best.name
-        if (
-            entrance.port in USUAL_PORTS.values()
-            and probe.error_pages
-            and (is_default_page or not is_web_site)
-        ):
+        would_be_missed = is_default_page or not is_web_site or probe.lacks_backends
+        if entrance.port in USUAL_PORTS.values() and probe.error_pages and would_be_missed:
             page = max(probe.error_pages, key=lambda page: bool(page.name))
             url = Candidate(entrance, probe, path=page.path).url()
             return f"{url}{f' for {page.name}' if page.name else ''} answers with status {page.status}."

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import re
+import time
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from typing import Annotated
@@ -48,6 +49,8 @@ from .store_search import SiteVariables, StoreSearch
 MAX_WATCHED = 16
 GLANCE_S = 1.0
 """For how long a candidate is watched at first."""
+HEALTH_CHECKS_S = 12
+"""How long a proxy may take to find its backends healthy. HAProxy takes 4 s by default, and nginx 10 s."""
 MAX_NAMES = 10
 MAX_ORDERED_NAMES = 8
 _NAMES = TypeAdapter(list[HostName])
@@ -87,7 +90,7 @@ class LoadSearch:
         names = list(dict.fromkeys([*whole_names[:MAX_ORDERED_NAMES], *served_names(hosts, idle)]))
         listening = entrances(idle, tiers, cluster.nodes)
         outer = outer_entrances(listening, redirects_of(hosts, idle, cluster.nodes))
-        probes = _probe(hosts, observer, list(dict.fromkeys([*listening, *outer])), names)
+        probes = _settled_probes(hosts, observer, list(dict.fromkeys([*listening, *outer])), names)
         self._stores = store_candidates(
             {place: probes[place] for place in listening if place in probes}, idle
         )
@@ -191,6 +194,20 @@ def redirects_of(
             own = _REDIRECTS.validate_python(answer.get("redirects"))
             redirects |= dict.fromkeys([addresses[name], *held], own)
     return redirects
+
+
+def _settled_probes(
+    hosts: Hosts, observer: str, places: Sequence[Entrance], names: list[str]
+) -> dict[Entrance, Probe]:
+    """Probe all places, and then give proxies the time to notice backends that have only just started."""
+    probes = _probe(hosts, observer, places, names)
+    deadline = time.monotonic() + HEALTH_CHECKS_S
+    while waiting := [place for place, probe in probes.items() if probe.lacks_backends]:
+        if time.monotonic() > deadline:
+            break
+        time.sleep(1)
+        probes |= _probe(hosts, observer, waiting, names)
+    return probes
 
 
 def _probe(

@@ -17,6 +17,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.system.promises
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.load_proposal import (
     Candidate,
     Entrance,
+    ErrorPage,
     Probe,
     as_load,
     broken_site,
@@ -160,3 +161,15 @@ def test_no_other_load_stands_in_for_a_web_site_that_fails(broken_port, best, is
     probes = {at(broken_port): Probe(protocol="http", tls=True, error_pages=error_pages)}
     candidate = best and Candidate(at(best[0]), Probe(protocol=best[1], tls=True), name=best[2])
     assert bool(broken_site(probes, candidate)) == is_broken
+
+
+@pytest.mark.parametrize(
+    ("status", "pages", "is_broken"),
+    [(503, [], True), (502, [], True), (500, [], False), (503, [("www.example.org", 1)], False)],
+)
+def test_a_backend_does_not_stand_in_for_a_balancer_that_reaches_none(status, pages, is_broken):
+    backend = Entrance(("10.0.0.3", "10.0.0.4"), 80, False)
+    balancer = web(*pages)
+    balancer.error_pages = [ErrorPage(name="", path="/", status=status)]
+    probes = {Entrance(("10.0.0.2",), 80, False): balancer, backend: web(("", 1))}
+    assert bool(broken_site(probes, Candidate(backend, probes[backend]))) == is_broken
