@@ -43,7 +43,7 @@ RETURNED = {
     "survey_store": ("login", "servers"),
     "start_relay": ("error",),
     "route_to_relay": ("error",),
-    "sample_pages": ("pages", "of_others", "error_page"),
+    "sample_pages": ("pages", "of_others", "error_page", "fastest_s"),
     "served_names": ("names",),
     "host_contents": ("packages", "pids", "files"),
     "ask_pages": ("servers",),

@@ -26,6 +26,11 @@ CLASSIC_QUEUES = "write classic if your application uses such queues; RabbitMQ 4
 REACHES_MOST = "it reaches most of the site"
 NEEDS_LOGIN = "# FILL IN the login, check that this port takes writes, and remove the # before `load`:"
 NO_CONTAINS = "# Its answers share no fixed text. Add `contains` if you can, to catch error pages."
+LOAD_SHARE = 0.4
+"""The share of one worker's time that a load may take. A twin's hosts and copies share a few cores."""
+SLOW_PAGE_S = 0.02
+"""A page that takes longer would exceed that share at a grid's rate."""
+LOWEST_RATE = 2
 HostName = Annotated[str, Field(pattern=r"^[a-z0-9.-]{0,253}$")]
 PagePath = Annotated[str, Field(pattern=r"^/[A-Za-z0-9_./?=&%~+-]{0,300}$")]
 
@@ -86,6 +91,8 @@ class Candidate:
     verifies: bool = False
     """Whether it verifies the certificate of its `name`."""
     through: str = ""
+    rate: int | None = None
+    """The requests a second, if the usual rate would overload the twin."""
 
     @property
     def has_socket(self) -> bool:
@@ -293,6 +300,11 @@ def broken_site(probes: Mapping[Entrance, Probe], best: Candidate | None) -> str
     return ""
 
 
+def rate_for(answer_s: float) -> int | None:
+    """Return the rate for a page that takes so long; None if the usual one suits it."""
+    return max(int(LOAD_SHARE / answer_s), LOWEST_RATE) if answer_s > SLOW_PAGE_S else None
+
+
 def load_lines(ranked: Sequence[Candidate], verified: str = "") -> list[str]:
     """Return the best load for `system.yml`, and others as comments. So is one that lacks a login.
 
@@ -310,18 +322,23 @@ def load_lines(ranked: Sequence[Candidate], verified: str = "") -> list[str]:
     return lines + [f"#   or: {written(other)}" for other in others[:MAX_ALTERNATIVES]]
 
 
-def http_load(url: str, name: str = "", contains: str = "", verifies: bool = False) -> str:
+def http_load(
+    url: str, name: str = "", contains: str = "", verifies: bool = False, rate: int | None = None
+) -> str:
     """Return an HTTP load as the testbed writes it, on one line."""
     header = f", headers: {{Host: {json.dumps(name)}}}" if name else ""
     text = f", contains: {json.dumps(contains, ensure_ascii=False)}" if contains else ""
     verifying = ", verify_certificate: true" if verifies else ""
-    return f"{{url: {json.dumps(url, ensure_ascii=False)}{header}{verifying}{text}}}"
+    pace = f", rate: {rate}" if rate else ""
+    return f"{{url: {json.dumps(url, ensure_ascii=False)}{header}{verifying}{text}{pace}}}"
 
 
 def written(candidate: Candidate, only_data: bool = False) -> str:
     """Return a load on one line, with gaps for any login."""
     if candidate.is_http:
-        return http_load(candidate.url(), candidate.name, candidate.contains, candidate.verifies)
+        return http_load(
+            candidate.url(), candidate.name, candidate.contains, candidate.verifies, candidate.rate
+        )
     if candidate.is_greeting:
         return f"{{url: {json.dumps(candidate.url())}, contains: {json.dumps(candidate.probe.greeting)}}}"
     user = "" if candidate.probe.protocol == "redis" else "USER"

@@ -22,7 +22,6 @@ from ..site_map.building import Addresses
 from ..system.own_load import OwnLoad
 from ..system.promises import MAX_LOADS
 from ..system.sent_load import what_is_sent
-from .contains_search import find_contains
 from .load_proposal import (
     MAX_ALTERNATIVES,
     REACHES_MOST,
@@ -39,9 +38,11 @@ from .load_proposal import (
     load_lines,
     outer_entrances,
     rank_of,
+    rate_for,
     with_page_first,
 )
 from .local_stores import local_candidates
+from .page_sampling import sample_page
 from .running import ask_all, short_unit
 from .store_proposal import StoreLoad, one_for_each_store, store_candidates, store_lines, unchecked_lines
 from .store_search import SiteVariables, StoreSearch
@@ -145,8 +146,8 @@ class LoadSearch:
         observer = self._hosts.by_name[self._observer]
         for place, candidate in enumerate(found[: 1 + MAX_ALTERNATIVES]):
             if candidate.is_http and (request := _as_try(candidate, self._system, self._observer).request):
-                contains = find_contains(observer, request, self._probes, list(nodes))
-                found[place] = replace(candidate, contains=contains)
+                page = sample_page(observer, request, self._probes, list(nodes))
+                found[place] = replace(candidate, contains=page.contains, rate=rate_for(page.answer_s))
         return found
 
     def _watched_rank(self, candidate: Candidate) -> Rank:

@@ -13,7 +13,6 @@ import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.agent import page_samples
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.promises import LoadAndPromises
-from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.contains_search import find_contains
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.load_proposal import (
     NO_CONTAINS,
     Candidate,
@@ -21,6 +20,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.load_propo
     Probe,
     load_lines,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.page_sampling import sample_page
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.shared_text import shared_text
 from hypothesis import given
 from hypothesis import strategies as st
@@ -112,9 +112,11 @@ def test_the_samples_of_real_servers_rule_out_the_error_page_and_what_a_standby_
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
     try:
         tier = Entrance(("127.0.0.1", "127.0.0.2"), port, False)
-        assert find_contains(observer, request, {tier: WEB}, []) == "Your cart"
+        page = sample_page(observer, request, {tier: WEB}, [])
+        assert page.contains == "Your cart"
+        assert page.answer_s > 0
     finally:
         for server in (active, standby):
             server.shutdown()
             server.server_close()
-    assert find_contains(observer, request, {}, []) == ""
+    assert sample_page(observer, request, {}, []) == ("", 0)

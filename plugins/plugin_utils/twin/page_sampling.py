@@ -1,11 +1,11 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Sample the answers of a twin's web servers, to give each proposed load its `contains`."""
+"""Sample the answers of a twin's web servers, to give each proposed load its `contains` and its `rate`."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
-from typing import Annotated, Any
+from typing import Annotated, Any, NamedTuple
 
 from pydantic import BaseModel, Field, ValidationError
 
@@ -24,12 +24,21 @@ class _Samples(BaseModel):
     pages: Annotated[list[Body | None], Field(max_length=SAMPLES)]
     of_others: Annotated[list[Body | None], Field(max_length=MAX_OTHERS)]
     error_page: Body
+    fastest_s: Annotated[float, Field(ge=0, allow_inf_nan=False)]
 
 
-def find_contains(
+class SampledPage(NamedTuple):
+    """What the healthy answers to a request have shown."""
+
+    contains: str = ""
+    """A text that all of them share, on each host of a tier."""
+    answer_s: float = 0.0
+
+
+def sample_page(
     observer: Host, request: Mapping[str, Any], probes: Mapping[Entrance, Probe], host_names: Collection[str]
-) -> str:
-    """Return a text that all healthy answers to a request share, on each host of a tier; empty if none."""
+) -> SampledPage:
+    """Send a request several times, and once to each host of a tier."""
     others = []
     for entrance, probe in probes.items():
         if probe.protocol == "http" and len(entrance.addresses) > 1:
@@ -39,7 +48,7 @@ def find_contains(
     try:
         samples = _Samples.model_validate(answer)
     except ValidationError:
-        return ""  # the proposal then says that it has no text
+        return SampledPage()  # the proposal then says that it has no text
     tiers: dict[Entrance, list[str]] = {}
     for (tier, _place), page in zip(others, samples.of_others, strict=False):
         if page is not None:
@@ -47,4 +56,5 @@ def find_contains(
     secrets = known_secrets()
     # The text is written into system.yml. A phrase with a hidden word is not on the page.
     pages = [secrets.hide_in_quote(page).replace(HIDDEN, "\0") for page in samples.pages if page is not None]
-    return shared_text(pages, list(tiers.values()), samples.error_page, host_names)
+    contains = shared_text(pages, list(tiers.values()), samples.error_page, host_names)
+    return SampledPage(contains, samples.fastest_s)
