@@ -82,8 +82,7 @@ def page_differences(base: Sequence[Sight], now: Sight) -> Iterator[Difference]:
     may_vanish = were_linked - linked - written - {"/"} if linked - {"/"} else set()
     for server in now.servers:
         earlier = _same_servers(server, base)
-        for path in server.answers:
-            change = _change_of(path, server, earlier)
+        for path, change in _changes_of(server, earlier).items():
             if change and path in may_vanish and change.after.kind == _Kind.MISSING:
                 change = None if is_asset(path) else change._replace(grade=Grade.SHOWN)
             if change:
@@ -134,6 +133,16 @@ def _absolute(location: str, asked: str) -> str:
         return urlsplit(urljoin(asked, location)).geturl()
     except ValueError:
         return ""
+
+
+def _changes_of(server: ServerSight, earlier: Sequence[ServerSight]) -> dict[str, _Change | None]:
+    """Return each path's change. An unknown path adds nothing if a known one now fails in the same way."""
+    changes = {path: _change_of(path, server, earlier) for path in server.answers}
+    of_unknown = changes.pop(MISSING_PATH, None)
+    failures = {change.after for change in changes.values() if change and change.grade == Grade.PROBLEM}
+    if of_unknown and not (of_unknown.after in failures and is_broken(of_unknown.after.status)):
+        changes[MISSING_PATH] = of_unknown
+    return changes
 
 
 def _change_of(path: str, server: ServerSight, earlier: Sequence[ServerSight]) -> _Change | None:

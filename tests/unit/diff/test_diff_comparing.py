@@ -87,6 +87,12 @@ def test_a_path_fails_only_if_it_has_become_worse_or_open(before, after, grade):
     assert list(grades(pages({"/a": before}), pages({"/a": after})).values()) == [grade] * bool(grade)
 
 
+@pytest.mark.parametrize(("start_page", "key"), [(502, "path / 502"), (200, f"path {MISSING_PATH} 502")])
+def test_unknown_paths_are_no_further_problem_if_a_known_one_fails_in_the_same_way(start_page, key):
+    now = pages({"/": [start_page], MISSING_PATH: [502]})
+    assert grades(pages({"/": [200]}), now) == {key: Grade.PROBLEM}
+
+
 def test_what_any_sight_of_the_base_has_answered_is_noise():
     assert not grades([pages({"/a": [200]}), pages({"/a": [404]})], pages({"/a": [404]}))
 
