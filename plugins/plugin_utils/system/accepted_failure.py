@@ -27,7 +27,7 @@ class AcceptedFailure(HandWritten):
     """The kind of a `failure`, and the type or variant of the `fault` that may cause it."""
 
     failure: Text
-    """The `kind` that a grid or a search prints with the finding, such as `data-loss`, or the name of a
+    """The `kind` that a grid's page or a search gives with the finding, such as `data-loss`, or the name of a
     check.
     """
     fault: Annotated[str, among(_fault_names)]

@@ -297,8 +297,8 @@ class LoadAndPromises(HandWritten):
     each with the time within which it must serve again by itself, such as `{db: 60s}`.
     """
     rehearse: Rehearsing = Rehearse()
-    """How a twin's grid [runs its jobs, renews its certificates and replaces hosts](rehearsals.md). `false`
-    turns that off. Default: `true`
+    """How a twin's grid [rehearses](rehearsals.md) jobs, renewals, replaced hosts, alerts and overload.
+    `false` turns that off. Default: `true`
     """
     outage: OutageTerms = OutageTerms()
     """What counts as an outage, and where `longest_outage` applies."""

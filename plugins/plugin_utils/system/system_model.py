@@ -98,8 +98,8 @@ class System(LoadAndPromises):
     send_to: Literal["all", "leader"] = "all"
     """Where the load goes if a scenario names no `clients`. `leader` needs `states: [leader]`."""
     units: list[str]
-    """The systemd services and [containers](containers.md#names) of every node, or of each
-    [tier](system.md#tiers). Process faults hit them by default, and their logs are collected.
+    """The systemd services, [containers](containers.md#names) and [programs](programs.md) of every node, or
+    of each [tier](system.md#tiers). Process faults hit them by default, and their logs are collected.
     Required without `container` or `compose`
     """
     managed: list[Annotated[str, AfterValidator(full_unit_name)]] = Field(default=[])

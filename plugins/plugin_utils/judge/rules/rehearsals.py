@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The scheduled jobs run, the certificates are renewed, and a host can be replaced."""
+"""Jobs run, certificates are renewed, hosts can be replaced, alerts arrive, and an overload ends."""
 
 from __future__ import annotations
 
