@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.paths import AGENT
 from fault_lab import differences, install_agent, stage, state_of
 from support import wait_until
 
@@ -72,6 +73,7 @@ def test_the_agents_death_ends_it(lab, node):
     wait_until(lambda: addresses(lab, node, "n2") and addresses(lab, node, "n3"), "names are right again")
     wait_until(lambda: not lab.on(node, f"systemctl list-units -q {staged.unit}"), "the unit has ended")
     assert differences(before, state_of(lab, node)) == []
+    lab.on(node, f"python3 {AGENT} heal {staged.run}")  # or a later test's reboot would resume its plan
 
 
 @pytest.mark.safety
