@@ -215,7 +215,8 @@ def test_an_error_page_with_status_200_gets_a_warning_and_fails_a_load_that_dema
     demanding = run(
         site, {"load": {"url": SHOP, "contains": "Welcome"}, "actions": actions}, fault, duration="8s"
     )
-    assert [outage.length_s for outage in demanding.outages] == [pytest.approx(2, abs=1)]
+    lengths_s = sorted((outage.load, outage.length_s) for outage in demanding.outages)
+    assert lengths_s == [(f"{kind} connections", pytest.approx(2, abs=1)) for kind in ("kept", "new")]
 
 
 def test_acknowledged_finds_an_order_over_http_that_was_lost_beside_a_page(site):
