@@ -7,10 +7,9 @@ from __future__ import annotations
 import contextlib
 import re
 import subprocess
-from pathlib import Path
 
 import kiosk
-from ansible_collections.foundation.testbed.plugins.module_utils.containers.node import Node
+from ansible_collections.foundation.testbed.plugins.module_utils.power.switch_container import ContainerSwitch
 from support import Lab, nothing_left_of, wait_until
 
 COUNTER = "table ip watch { chain input { type filter hook input priority -500; counter; }; }"
@@ -18,10 +17,8 @@ COUNTER = "table ip watch { chain input { type filter hook input priority -500; 
 
 def in_original(original, name, *command):
     """Run a command in the network of a stand-in, without sending it a packet."""
-    own = Path("/proc/self/ns/net").readlink()
-    paths = (Path(f"/proc/{pid}/ns/net") for pid in sorted(Node(original, name).pids()))
-    namespace = next(path for path in paths if path.readlink() != own)
-    return subprocess.check_output(["nsenter", f"--net={namespace}", *command], text=True)
+    init = ContainerSwitch(original, name)._init()  # any other process may end at any time
+    return subprocess.check_output(["nsenter", f"--target={init}", "--net", *command], text=True)
 
 
 def packets_at(original):

@@ -25,9 +25,9 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
-from ansible_collections.foundation.testbed.plugins.module_utils.containers.node import Node
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from own_project import call, cluster
+from stand_ins import COUNTER, in_original, packets_at
 from support import STATE_DIR, Lab, nothing_left_of, wait_until
 
 pytestmark = [pytest.mark.lab, pytest.mark.safety]
@@ -35,7 +35,6 @@ ORIGINAL = LabPaths(STATE_DIR, "sealorig")
 WEB, DATABASE, BASTION = "10.77.131.11", "10.77.131.12", "10.77.131.2"
 CONTROLLER_IN_LAB = "10.77.132.1"
 PASSWORD, VALUE = "open-sesame-4711", "value-from-the-vault-0815"
-COUNTER = "table ip watch { chain input { type filter hook input priority -500; counter; }; }"
 TWIN = {
     "plugin": "foundation.testbed.cluster",
     "testbed_id": "sealtwin",
@@ -97,19 +96,6 @@ class Site:
     files_before: dict
     output: str = ""
     packets_before: int = 0
-
-
-def in_original(name, *command):
-    """Run a command in the network of a stand-in, without sending it a packet."""
-    own = Path("/proc/self/ns/net").readlink()
-    paths = (Path(f"/proc/{pid}/ns/net") for pid in sorted(Node(ORIGINAL, name).pids()))
-    namespace = next(path for path in paths if path.readlink() != own)
-    return subprocess.check_output(["nsenter", f"--net={namespace}", *command], text=True)
-
-
-def packets_at_original():
-    tables = (in_original(name, "nft", "list", "table", "ip", "watch") for name in ORIGINAL.node_names())
-    return sum(int(re.search(r"packets (\d+)", table)[1]) for table in tables)
 
 
 def checksums(folder):
@@ -214,7 +200,7 @@ def original_hosts(folder):
         created = lab.playbook("create_nodes")
         assert created.status == 0, created.output
         for name in ORIGINAL.node_names():
-            in_original(name, "nft", COUNTER)
+            in_original(ORIGINAL, name, "nft", COUNTER)
         yield
 
 
@@ -256,7 +242,7 @@ def site(tmp_path_factory):
         subprocess.run(["ssh", "-S", str(master), WEB, "true"], check=True)
         files_before = checksums(folder)
         counts = []
-        wait_until(lambda: counts.append(packets_at_original()) or counts[-5:] == [counts[-1]] * 5, "silence")
+        wait_until(lambda: counts.append(packets_at(ORIGINAL)) or counts[-5:] == [counts[-1]] * 5, "silence")
         output = stack.enter_context(cluster(folder, "sealtwin", "-v"))
         yield Site(folder, from_nodes, from_controller, port, files_before, output, counts[-1])
 
@@ -303,7 +289,7 @@ def test_the_users_files_are_unchanged(site):
 
 
 def test_the_original_hosts_have_seen_no_packet_and_no_session(site):
-    assert packets_at_original() == site.packets_before
+    assert packets_at(ORIGINAL) == site.packets_before
     assert not any(ORIGINAL.node(name).root.joinpath("etc/deployed").exists() for name in ("n1", "n2"))
 
 
@@ -317,6 +303,6 @@ def test_without_the_seal_every_way_is_open(site):
     assert done.returncode == 0, done.stdout + done.stderr
     assert open_ways(done.stdout, "web") == sorted(site.from_nodes)
     assert open_ways(done.stdout, "controller") == sorted(site.from_controller)
-    assert packets_at_original() > site.packets_before
+    assert packets_at(ORIGINAL) > site.packets_before
     assert all(ORIGINAL.node(name).root.joinpath("etc/deployed").exists() for name in ("n1", "n2"))
     assert checksums(site.folder) != site.files_before
