@@ -15,9 +15,9 @@ from ansible_collections.foundation.testbed.tests.support.python_path import pyt
 from support import PLAYBOOK_TIMEOUT_S, left_on_machine, traces_on_machine
 
 
-def call(folder, *arguments, status=0, timeout_s=PLAYBOOK_TIMEOUT_S):
+def call(folder, *arguments, status=0, timeout_s=PLAYBOOK_TIMEOUT_S, through=()):
     done = subprocess.run(
-        [sys.executable, "-m", command.__name__, *arguments],
+        [*through, sys.executable, "-m", command.__name__, *arguments],
         cwd=folder, env=os.environ | python_path(), text=True, check=False,
         stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
         timeout=timeout_s,
