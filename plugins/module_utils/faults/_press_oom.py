@@ -17,7 +17,7 @@ from . import _load
 from ._press import NO_LIMIT, Press
 from ._press_unit import living, not_running
 
-# Seconds within which the kernel must kill the process.
+# Seconds that the kernel gets to kill the process, even in a shorter fault.
 KILL_S = 10.0
 # The `oom_score_adj` that makes a process the first victim.
 FIRST = 1000
@@ -68,6 +68,7 @@ class OomPress(Press):
         self.victims: list[Victim] = []
         self.kills = self.kills_after = 0
         self.limit = own_limits.memory_limit() or 0
+        self.kill_s = max(KILL_S, left_s)  # a slow machine takes over 10 s to fill a gigabyte
         self.kill_ms: Optional[float] = None
         self.highest = 0
         self.result = ""
@@ -108,7 +109,9 @@ class OomPress(Press):
             self._await_kills()
         if self.kill_ms is None:
             unit = next((victim.unit for victim in self.victims if victim.lives), self.victims[0].unit)
-            raise RuntimeError(f"the kernel did not kill the main process of {unit} within {KILL_S:g} s")
+            raise RuntimeError(
+                f"the kernel did not kill the main process of {unit} within {self.kill_s:.0f} s"
+            )
         self.kills_after = own_limits.oom_kills() or 0
 
     def _squeeze(self, group: Path) -> None:
@@ -121,7 +124,7 @@ class OomPress(Press):
         kills = own_limits.oom_kills()
         try:
             _set_limit(group, "memory.swap.max", "0")
-            while own_limits.oom_kills() == kills and time.monotonic() < self.began_s + KILL_S:
+            while own_limits.oom_kills() == kills and time.monotonic() < self.began_s + self.kill_s:
                 used = int(_limit(group, "memory.current") or 0)
                 _set_limit(group, "memory.max", str(int(used * (1 - SQUEEZE_STEP))))
         finally:
@@ -130,7 +133,7 @@ class OomPress(Press):
 
     def _lead(self, pids: list[int]) -> None:
         """Use up the node's memory."""
-        job = {"resource": "oom", "pids": pids, "bytes": self.limit + 2**26, "left_s": KILL_S}
+        job = {"resource": "oom", "pids": pids, "bytes": self.limit + 2**26, "left_s": self.kill_s}
         self.child = _load.Child(self.name, job)
         try:
             self._await_kills()
@@ -140,7 +143,7 @@ class OomPress(Press):
 
     def _await_kills(self) -> None:
         """Wait until the victims are gone, and the kernel has counted a kill for each."""
-        while time.monotonic() < self.began_s + KILL_S:
+        while time.monotonic() < self.began_s + self.kill_s:
             if self.child is not None:
                 self.highest = max(self.highest, own_limits.memory_used() or 0)
             if self._are_gone and (own_limits.oom_kills() or 0) >= self.kills + len(self.victims):

@@ -407,13 +407,18 @@ class ProcessFault(Fault):
         """Return what happened to the processes and their units."""
         if self.hold:
             self._told_to_stop.wait(RECOVERY_S)
-        now = {state.name: state for state in service_units.show(list(self.before))}
-        effect = Effect(self.hits, self.before, now)
+        effect = self._effect()
+        if self.action == "restart" and not effect.of_restart()["present"]:
+            effect = self._effect()  # a container is read before its job, which may have ended in between
         evidence = {**effect.figures(self.began_s), **self._proof(effect)}
         evidence["present"] = evidence["present"] and self.marker.exists()
         if self.action in BY_SYSTEMD and (waiting := effect.waiting_to_stop()):
             evidence["stopping"] = [*evidence.get("stopping", ()), *waiting]
         return evidence
+
+    def _effect(self) -> Effect:
+        now = {state.name: state for state in service_units.show(list(self.before))}
+        return Effect(self.hits, self.before, now)
 
     def _proof(self, effect: Effect) -> dict[str, Any]:
         """Return whether the fault is `present` and `effective`, by the rule of its action."""

@@ -107,9 +107,9 @@ def test_a_container_stays_down_while_it_is_held_and_then_runs_again(site):
 def test_pressure_hits_the_server_and_not_its_monitor(site):
     out_of_memory, _descriptors = run(
         site,
-        {"type": "pressure", "resource": "oom", "unit": "quadlet", "nodes": ["pod1"], "for": "12s"},
+        {"type": "pressure", "resource": "oom", "unit": "quadlet", "nodes": ["pod1"], "for": "30s"},
         {"type": "pressure", "resource": "descriptors", "unit": "orders.docker", "nodes": ["db1"]},
-        each_s=16,
+        each_s=34,
     )
     assert out_of_memory["victim"]["name"] == "redis-server"
 
