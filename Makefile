@@ -42,7 +42,7 @@ EXPLAIN_STATUS = { status=$$?; case $$status in \
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-grid: setup-run ## Deploy the example site with four mistakes, print its grid, and remove it (15 to 20 minutes)
+grid: setup-run ## Deploy the example site with four mistakes, print its grid, and remove it (about 20 minutes)
 	@PYTHONPATH=$(CURDIR)/.collections python -m ansible_collections.foundation.testbed.tests.example_grid $(ARGS)
 
 demo: setup-run ## Create the lab, deploy etcd, partition it under load, judge and report
