@@ -6,7 +6,7 @@ argument_specs:
     options:
       lab_container_timeout_s:
         type: float
-        default: 30
+        default: 120
         description: Seconds within which all nodes must answer ssh.
   absent:
     short_description: Remove the nodes of a container lab from this machine

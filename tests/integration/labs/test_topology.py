@@ -41,7 +41,7 @@ class Topology:
 
     def provision(self):
         """Provision the described lab, as a user does, and return the number of changes."""
-        return self.playbook("provision", "-e", "lab_container_timeout_s=60")
+        return self.playbook("provision")
 
     def lay_out(self, **changes):
         """Apply another topology to the running nodes, and return the number of changes."""
