@@ -48,6 +48,7 @@ ENVIRONMENT = {
     "ANSIBLE_ASK_PASS": "false",
     "ANSIBLE_BECOME_ASK_PASS": "false",
     "ANSIBLE_SSH_AGENT": "none",
+    "ANSIBLE_TIMEOUT": "60",  # the hosts share this machine, so a login or sudo may take more than 10 s
 }
 
 

@@ -54,6 +54,11 @@ FIRST = """
           password: "{{ lookup('password', 'generated.txt') }}"
           note: "{{ lookup('file', 'note.txt') }}"
     - command: ping -c1 -W5 10.77.138.12
+    - name: Be as slow as a host on a busy machine
+      ping:
+      vars: {ansible_become_exe: sleep 13 && sudo}
+      run_once: true
+      when: lookup('file', 'note.txt') == 'first'
     - command: ssh admin@{{ inventory_hostname }} true
       delegate_to: localhost
       become: false
