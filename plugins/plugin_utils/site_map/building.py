@@ -173,23 +173,25 @@ def under_load(idle: SiteMap, loaded: SiteMap, requests: float, seconds: float) 
     for flow in flows.values():
         idle_rate = _idle_rate(flow, idle)
         flow.grows = has_load and flow.loaded >= max(idle_rate + least_growth, LEAST_FACTOR * idle_rate)
-    kept = [flow for flow in flows.values() if not _is_only_a_guess(flow, flows.values())]
-    _keep_one_way([flow for flow in kept if flow.grows])
+    kept = _without_guesses(flows.values())
+    way = {key_of(flow) for flow in _on_the_way([flow for flow in kept if flow.grows])}
+    for flow in kept:
+        flow.grows = key_of(flow) in way
     problems = idle.problems | loaded.problems
     return loaded.model_copy(update={"flows": kept[:MAX_ENTRIES], "has_load": has_load, "problems": problems})
 
 
-def _keep_one_way(growing: list[Flow]) -> None:
-    """Unmark the flows that no chain of growing ones joins to the load: they are rare work of their own."""
+def _on_the_way(growing: Sequence[Flow]) -> list[Flow]:
+    """Return the flows that a chain of growing ones joins to the load; others are work of their own."""
     way = [flow for flow in growing if flow.is_load]
     if not way:  # the load goes through a router that only forwards it
-        return
+        return list(growing)
+    latest = way
     rest = [flow for flow in growing if not flow.is_load]
-    while joined := [flow for flow in rest if any(_touch(flow, other) for other in way)]:
-        way = joined
+    while joined := [flow for flow in rest if any(_touch(flow, other) for other in latest)]:
+        way, latest = way + joined, joined
         rest = [flow for flow in rest if flow not in joined]
-    for flow in rest:
-        flow.grows = False
+    return way
 
 
 def _touch(flow: Flow, other: Flow) -> bool:
@@ -219,11 +221,17 @@ def counts_wakeups(flow: Flow) -> bool:
     return is_unix(flow.port) and not flow.caller.unit
 
 
-def _is_only_a_guess(flow: Flow, flows: Collection[Flow]) -> bool:
-    """Return whether a flow stands for a unit's wakeups, which do not grow or have another cause."""
-    if not counts_wakeups(flow):
-        return False
-    place = (flow.callee.host, flow.callee.unit)
-    others = (other for other in flows if other.grows and not counts_wakeups(other))
-    ends = (end for other in others for end in (other.caller, other.callee))
-    return not flow.grows or any((end.host, end.unit) == place for end in ends)
+def _without_guesses(flows: Collection[Flow]) -> list[Flow]:
+    """Leave out the flows that stand for a unit's wakeups, if these do not grow or have another cause.
+
+    A unit's own calls are such a cause only if the load is seen to lead to them. Otherwise the wakeups are
+    what leads there, as from a proxy that opens a new Unix connection for each request.
+    """
+    calls = [flow for flow in flows if flow.grows and not counts_wakeups(flow)]
+    ends = [*(call.callee for call in calls), *(call.caller for call in _on_the_way(calls))]
+    explained = {(end.host, end.unit) for end in ends}
+    return [
+        flow
+        for flow in flows
+        if not counts_wakeups(flow) or (flow.grows and (flow.callee.host, flow.callee.unit) not in explained)
+    ]

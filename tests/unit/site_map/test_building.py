@@ -154,6 +154,14 @@ def test_the_wakeups_of_a_replica_are_explained_by_its_calls_to_the_primary():
     assert growing(site_map([]), replica, 60) == ["80"]
 
 
+def test_an_application_behind_short_unix_connections_leads_on_to_what_it_calls():
+    wakeups = [request("a/", "a/app", "/run/app"), request("b/", "b/store", "/run/store")]
+    loaded = site_map([], [request("load", "a/proxy"), *wakeups, request("a/app", "b/store", "5432")])
+    for flow in loaded.flows:
+        flow.idle = 50
+    assert growing(site_map([]), loaded, 60) == ["80", "/run/app", "5432"]
+
+
 def test_a_burst_that_no_request_leads_to_is_not_on_the_way():
     flows = [request("load", "a/proxy"), request("a/", "b/store", "81"), request("c/worker", "b/store", "82")]
     loaded = site_map([], [*flows, request("b/quorum", "c/quorum", "83")])
