@@ -78,17 +78,25 @@ def pending_restarts(undo: Undo) -> set[str]:
     return {state.invocation for state in service_units.show(list(undo["units"])) if state.awaits_restart}
 
 
-def recovery_of(undo: Undo, others: Sequence[Undo], pending: Collection[str] = ()) -> tuple[bool, bool]:
+def recovery_of(
+    undo: Undo, others: Sequence[Undo], pending: Collection[str] = (), is_last_look: bool = False
+) -> tuple[bool, bool]:
     """Return whether all units that must run are up, and whether systemd still has to stop any on request.
 
     The latter also counts their dependents. A unit whose restart is still one of the `pending` counts as up.
+    At the last look, so does one whose start is slow and has no main process yet, as with `Type=forking`.
     """
     states = service_units.show(must_run(undo, others))
     kept = _left_alone(others)
     dependents = service_units.show([name for name in undo.get("dependents", ()) if name not in kept])
     is_stopping = any(state.is_going_down and state.job for state in (*states, *dependents))
-    are_up = all(state.up or (state.awaits_restart and state.invocation in pending) for state in states)
-    return are_up, is_stopping
+
+    def counts_as_up(state: service_units.UnitState) -> bool:
+        if state.awaits_restart:
+            return state.invocation in pending
+        return state.up or (is_last_look and state.wanted)
+
+    return all(map(counts_as_up, states)), is_stopping
 
 
 def start_again(undo: Undo, others: Sequence[Undo]) -> list[str]:

@@ -481,8 +481,8 @@ class ProcessFault(Fault):
 
         systemd starts a unit only when it has stopped, so the time counts from then. The units that went down
         with it must have finished stopping too, or they would disturb the next run.
-        A unit that has waited all that time for its `RestartSec` is rid of the fault, too. The judge decides
-        whether it comes back in time.
+        A unit that is still starting, or has waited all that time for its `RestartSec`, is rid of the fault
+        too. The judge decides whether it comes back in time.
         """
         pending = await asyncio.to_thread(_process_units.pending_restarts, self.undo())
         deadline_s = time.monotonic() + RECOVERY_S
@@ -500,7 +500,7 @@ class ProcessFault(Fault):
                 deadline_s = min(time.monotonic() + RECOVERY_S, latest_s)
             if time.monotonic() > deadline_s:
                 are_due, is_stopping = await asyncio.to_thread(
-                    _process_units.recovery_of, self.undo(), others, pending
+                    _process_units.recovery_of, self.undo(), others, pending, is_last_look=True
                 )
                 return are_due and not is_stopping
             await asyncio.sleep(STOPPING_LOOK_S if is_stopping else RECOVERY_LOOK_S)

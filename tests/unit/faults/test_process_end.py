@@ -16,13 +16,13 @@ STARTING = replace(WAITING, active="activating", sub="start")
 UNDO = {"units": {"engine.service": True}, "dependents": ["stack.service"]}
 
 
-def recovery(engine, stack, others=(), pending=()):
+def recovery(engine, stack, others=(), pending=(), is_last_look=False):
     states = {"engine.service": engine, "stack.service": stack}
     with (
         mock.patch.object(_process_units.service_units, "show", lambda names: [states[one] for one in names]),
         mock.patch.object(_process_units, "managed_units", set),
     ):
-        return _process_units.recovery_of(UNDO, others, pending)
+        return _process_units.recovery_of(UNDO, others, pending, is_last_look)
 
 
 @pytest.mark.parametrize(
@@ -48,3 +48,12 @@ def test_a_unit_that_still_waits_for_its_first_restart_is_rid_of_the_fault(invoc
     waiting = replace(RUNNING, active="activating", sub="auto-restart", main_pid=0, invocation=invocation)
     assert recovery(waiting, RUNNING) == (False, False)
     assert recovery(waiting, RUNNING, pending=["a"]) == (is_up, False)
+
+
+@pytest.mark.parametrize("step", ["start-pre", "start"])
+def test_a_unit_whose_start_outlasts_the_wait_is_rid_of_the_fault(step):
+    forking = replace(STARTING, sub=step, main_pid=0)
+    assert recovery(forking, RUNNING) == (False, False)
+    assert recovery(forking, RUNNING, is_last_look=True) == (True, False)
+    failed = replace(forking, active="failed", sub="failed")
+    assert recovery(failed, RUNNING, is_last_look=True) == (False, False)
