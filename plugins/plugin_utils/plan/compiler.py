@@ -36,7 +36,7 @@ from .promises import (
     promises_of,
     single_points,
 )
-from .serving_again import planned_serving_again
+from .serving_again import planned_serving_again, with_time_to_serve
 from .site import planned_site, site_problems
 from .tolerance import damaged_systems, expected_steps, replica_groups
 from .value_size import value_size_problems
@@ -62,6 +62,7 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
     if problems:
         tests = promises_of(scenario.system, cluster)
         raise scenario.source(scenario_id).refused(map(tests.with_advice_on_units, problems))
+    scenario = with_time_to_serve(scenario, faults, single_points(scenario.system, cluster, has_limit=True))
     logs = _judged_logs(scenario.system, cluster)
     load = compile_load(scenario, cluster, cluster.endpoints(scenario.system))
     for client in (client for part in load for client in part["clients"]):

@@ -4,12 +4,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ...module_utils.fault import fault_class
 from ..records.plan_criteria import LONGEST_OUTAGE, UNSTATED_LIMIT_S
 from ..records.plan_site import CALM_S
+from ..scenario.scenario import Scenario
+
+
+def with_time_to_serve(
+    scenario: Scenario, faults: Sequence[Mapping[str, Any]], single_points: Mapping[str, float]
+) -> Scenario:
+    """Lengthen the default `recovery_wait`, so that it does not end before a single point must be back."""
+    if "recovery_wait" in scenario.model_fields_set:
+        return scenario
+    left_s = [
+        fault["end_s"] + single_points[node] - scenario.duration
+        for fault in faults
+        for node in fault["targets"]
+        if node in single_points
+    ]
+    return scenario.model_copy(update={"recovery_wait": max([scenario.recovery_wait, *left_s])})
 
 
 def planned_serving_again(plan: Mapping[str, Any], single_points: Mapping[str, float]) -> dict[str, Any]:

@@ -85,7 +85,7 @@ class Scenario(HandWritten):
     """What must hold before the run, and again after it."""
     recovery_wait: Instant = 30.0
     """The time after the end for the [servers](criteria.md#a-server-that-does-not-come-back) and the steady
-    state to return.
+    state to return. By default, it also lasts until the `single_points` that were hit must serve again.
     """
     recovery_window: Duration = RECOVERY_WINDOW_S
     """How long requests must keep succeeding after a fault, for

@@ -56,6 +56,23 @@ def test_its_cell_has_one_short_fault_and_shows_the_time_while_other_tiers_keep_
     assert grid.summary.verdict == "pass"
 
 
+@pytest.mark.parametrize(
+    ("node", "keys", "wait_s"),
+    [
+        ("cache1", {}, 86),
+        ("cache1", {"duration": "80s"}, 30),
+        ("cache1", {"recovery_wait": "10s"}, 10),
+        ("web1", {}, 30),
+    ],
+)
+def test_a_run_that_ends_early_waits_for_the_rest_of_the_time(node, keys, wait_s):
+    space = space_of(site(single_points={"cache": "90s"}))
+    kill = {"type": "process", "action": "kill", "nodes": [node], "at": "1s", "for": "5s"}
+    run = {"name": "short", "system": space.system, "duration": "10s", "conditions": [kill]}
+    scenario = Scenario.model_validate(run | {"workload": {"engine": "command"}} | keys)
+    assert compile_plan("own", scenario, space.cluster)["recovery_wait_s"] == wait_s
+
+
 @pytest.mark.parametrize(("unit", "within_ms"), [("nginx.service", 0), ("cron.service", 9000), (None, 0)])
 def test_a_replica_on_such_a_host_must_still_fail_over_if_the_load_needs_nothing_else_there(unit, within_ms):
     space = space_of(site(units={"web": ["nginx"], "web1": ["cron"]}, single_points={"web1": "9s"}))
