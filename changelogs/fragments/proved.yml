@@ -2,3 +2,6 @@
 bugfixes:
   - "``testbed up`` gave up on a busy machine while its containers were still booting. They now have 120 s to answer ssh, as at a reset."
   - "On a busy machine, a twin's playbook could fail because ``sudo`` took more than Ansible's 10 s. Logins now get 60 s."
+  - The map said that no request reaches an application, or its database, if a proxy opened a new Unix connection to it for each request.
+  - A process fault was not proved if a unit took over 15 s to start and had no main process until then, as with ``Type=forking``. Its cell was then not checked.
+  - A short run could fail because a host under ``single_points`` did not serve after 30 s, although it was allowed longer.

@@ -26,9 +26,10 @@ CLASSIC_QUEUES = "write classic if your application uses such queues; RabbitMQ 4
 REACHES_MOST = "it reaches most of the site"
 NEEDS_LOGIN = "# FILL IN the login, check that this port takes writes, and remove the # before `load`:"
 NO_CONTAINS = "# Its answers share no fixed text. Add `contains` if you can, to catch error pages."
-LOAD_SHARE = 0.4
-"""The share of one worker's time that a load may take. A twin's hosts and copies share a few cores."""
-SLOW_PAGE_S = 0.02
+LOAD_SHARE = 0.2
+"""The share of one worker's time that a load may take. A twin's hosts and copies share a few cores, and a
+site without room to spare never works off the requests that wait after a restart."""
+SLOW_PAGE_S = 0.01
 """A page that takes longer would exceed that share at a grid's rate."""
 LOWEST_RATE = 2
 HostName = Annotated[str, Field(pattern=r"^[a-z0-9.-]{0,253}$")]

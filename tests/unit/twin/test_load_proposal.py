@@ -176,7 +176,7 @@ def test_a_backend_does_not_stand_in_for_a_balancer_that_reaches_none(status, pa
     assert bool(broken_site(probes, Candidate(backend, probes[backend]))) == is_broken
 
 
-@pytest.mark.parametrize(("answer_s", "rate"), [(0, None), (0.002, None), (0.021, 19), (0.08, 5), (3, 2)])
+@pytest.mark.parametrize(("answer_s", "rate"), [(0, None), (0.002, None), (0.011, 18), (0.04, 5), (3, 2)])
 def test_a_slow_page_is_proposed_with_a_rate_that_the_twin_can_carry(answer_s, rate):
     page = Candidate(FLOATING, web(("", 1)), path="/", contains="Lists", rate=rate_for(answer_s))
     assert yaml.safe_load(load_lines([page])[0])["load"].get("rate") == rate
