@@ -270,6 +270,7 @@ def test_a_check_that_stays_violated_is_excused_only_by_severe_waiting_after_the
 @pytest.mark.parametrize(
     ("returned", "waiting", "expected", "is_excused"),
     [
+        (Return(missing_s=25.8), waits(0.2), "unknown", True),
         (Return(missing_s=22, whole_s=22.5), waits(0.05), "pass", False),
         (Return(missing_s=24.8, whole_s=25.3), waits(0.05), "unknown", False),
         (None, waits(0.05), "unknown", False),
@@ -278,8 +279,11 @@ def test_a_check_that_stays_violated_is_excused_only_by_severe_waiting_after_the
         (Return(missing_s=28, whole_s=28.5), waits(0.6), "unknown", True),
         (Return(missing_s=29), waits(0.05), "fail", False),
     ],
-    ids=["in time", "too close", "not watched", "late", "starved earlier", "starved meanwhile", "never back"],
-)
+    ids=[
+        "held up until the end", "in time", "too close", "not watched", "late", "starved earlier",
+        "starved meanwhile", "never back",
+    ],
+)  # fmt: skip
 def test_a_single_point_must_serve_again_in_time_unless_waiting_explains_its_delay(
     returned, waiting, expected, is_excused
 ):

@@ -238,10 +238,8 @@ def _of_late_return(evidence: RunEvidence, waiting: Waiting) -> Iterator[Cause]:
     if not (promise and served and served.least_s > promise.within_s):
         return
     period = Period(served.from_s, served.from_s + served.least_s)
-    excess_s = served.least_s - promise.within_s
-    if served.most_s is None:  # as for an outage that was cut short
-        excess_s = max(excess_s, MAX_WAITING_SHARE * period.length_s)
-    if can_explain(waiting, Miss(period, excess_s)):
+    # The load ends soon after the limit. A site that stays down after that fails by other rules.
+    if can_explain(waiting, Miss(period, served.least_s - promise.within_s)):
         yield Cause(_words(waiting, period), [Symptom.SLOW], Doubt.UNDECIDED, LATE_RETURN)
 
 
