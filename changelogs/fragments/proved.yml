@@ -4,5 +4,5 @@ bugfixes:
   - "On a busy machine, a twin's playbook could fail because ``sudo`` took more than Ansible's 10 s. Logins now get 60 s."
   - The map said that no request reaches an application, or its database, if a proxy opened a new Unix connection to it for each request.
   - A process fault was not proved if a unit took over 15 s to start and had no main process until then, as with ``Type=forking``. Its cell was then not checked.
-  - A short run could fail because a host under ``single_points`` did not serve after 30 s, although it was allowed longer.
+  - A short run, or the boot of a reset, could fail because a host under ``single_points`` was waited for less long than it was allowed to take.
   - A host that had to serve again in time could fail for the delay that other labs had caused. Such a cell is now repeated alone.

@@ -30,6 +30,7 @@ def restorer_of(variables: Mapping[str, Any], cluster: ClusterView, hosts: Hosts
     paths = lab_of(cluster.testbed_id, variables)
     names = list(cluster.nodes)
     has_containers = set(cluster.provider.values()) == {"container"}
+    promises = [promises_of(system, cluster) for system in cluster.workloads]
     return Restorer(
         folder=paths.home,
         checksum=loaded_cluster().require_twin(variables).checksum,
@@ -39,9 +40,8 @@ def restorer_of(variables: Mapping[str, Any], cluster: ClusterView, hosts: Hosts
         limits={name: limits_of(variables["hostvars"][name]) for name in names if has_containers},
         floating_addresses=list(dict.fromkeys(cluster.floating_addresses)),
         loads=list(loads_of(cluster)),
-        longest_outage_s=max(
-            promises_of(system, cluster).longest_outage or 0.0 for system in cluster.workloads
-        ),
+        longest_outage_s=max(own.longest_outage or 0.0 for own in promises),
+        time_to_serve_s=max((time_s for own in promises for time_s in own.single_points.values()), default=0),
         cartographer=Cartographer.of_cluster(cluster, hosts),
         groups=[group for system in cluster.workloads for group in peer_groups(system, cluster)],
         accepted={

@@ -44,7 +44,7 @@ ON_VMS = "only containers keep a copy of their disks"
 NOT_HEALTHY = "the restored site is not healthy"
 HELD_UP_S = 10.0
 HEALTH_S = 30.0
-"""How long a restored site may take to become healthy, besides twice its longest outage."""
+"""How long a restored site may take to become healthy, besides the time that its own limits allow."""
 HEALTH_AFTER_PLAYBOOKS_S = 90.0
 CHAIN_S = 10.0
 """How long a site may take to serve again between two episodes, before it gets a reset instead."""
@@ -76,6 +76,8 @@ class Restorer:
     loads: Sequence[LoadTry] = ()
     longest_outage_s: float = 0.0
     """What a failover may take. After a power cut, a cluster waits for the same leases to end."""
+    time_to_serve_s: float = 0.0
+    """The longest time that any of the `single_points` may take to serve again."""
     cartographer: Cartographer | None = None
     groups: Sequence[PeerGroup] = ()
     accepted: Mapping[str, str] = field(default_factory=dict)
@@ -258,7 +260,7 @@ class Restorer:
     def _patience_s(self, state: DeployedState, health_s: float) -> float:
         if state.site_map and has_links(state.site_map, self.groups):
             health_s = max(health_s, LEAST_WAIT_S)
-        return health_s + 2 * self.longest_outage_s
+        return health_s + max(2 * self.longest_outage_s, self.time_to_serve_s)
 
     def _await(self, state: DeployedState, health_s: float, interrupted: Callable[[], bool]) -> Lack | None:
         began_s = time.monotonic()

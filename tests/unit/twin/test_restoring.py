@@ -114,6 +114,15 @@ def test_a_healthy_site_needs_no_playbooks(site):
     assert site.first_start == (["app.service"], ["spare.service"])
 
 
+@pytest.mark.parametrize(("time_to_serve_s", "is_restored"), [(0, False), (60, True)])
+def test_a_single_point_has_its_time_to_serve_after_a_restore_too(site, time_to_serve_s, is_restored):
+    site.restorer.keep()
+    site.restorer.time_to_serve_s = time_to_serve_s
+    problems = iter(["status 503"])
+    site.restorer.load_problem = lambda: next(problems, "")
+    assert (site.restore() == "") == is_restored
+
+
 @pytest.mark.parametrize(("held_up_s", "stopped"), [(0, ["broken"]), (60, [])])
 def test_a_late_site_stops_the_units_that_had_failed_unless_a_tier_has_them(
     site, monkeypatch, held_up_s, stopped
