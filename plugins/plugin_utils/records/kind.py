@@ -53,7 +53,7 @@ _WORDS = {
     judgement.OUTAGE: _Words("An outage lasts longer than allowed", "outage"),
     judgement.LOST_WRITES: _Words("Acknowledged writes are lost", "writes lost"),
     judgement.NOT_RESTARTED: _Words("A unit stays down after a crash", "stays down"),
-    judgement.NOT_FULLY_RECOVERED: _Words("A unit runs, but has not fully recovered", "not fully recovered"),
+    judgement.NOT_FULLY_RECOVERED: _Words("A unit has not fully recovered", "not fully recovered"),
     judgement.PROGRAM_MISSING: _Words("A unit runs without one of its programs", "lacks a program"),
     judgement.LATE_RETURN: _Words("A single point of failure serves again too late", "back too late"),
     judgement.TWO_HOLDERS: _Words("Two hosts have one floating address", "address on two hosts"),
