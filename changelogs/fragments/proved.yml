@@ -6,3 +6,4 @@ bugfixes:
   - A process fault was not proved if a unit took over 15 s to start and had no main process until then, as with ``Type=forking``. Its cell was then not checked.
   - A short run, or the boot of a reset, could fail because a host under ``single_points`` was waited for less long than it was allowed to take.
   - A host that had to serve again in time could fail for the delay that other labs had caused. Such a cell is now repeated alone.
+  - After a slow shutdown, the cell with the playbooks after a reboot could take a quarter of an hour, and still be inconclusive.

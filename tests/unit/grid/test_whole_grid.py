@@ -210,6 +210,17 @@ def test_a_reboot_is_repeated_for_longer_if_its_host_is_slow_to_shut_down(shutdo
     grid = Simulation(space_of(site(**keys), only=["cache", "rebooted"]), changed=slow)
     assert grid.cell("cache", "rebooted").state == CellState.PASSED
     assert [job.options.heal_from_s for job in grid.runs("rebooted")] == [None, None]
+    repeat = grid.runs("rebooted")[-1].about.plan
+    assert repeat.duration_ms - repeat.end_ms <= 120_000
+
+
+def test_playbooks_after_a_slow_shutdown_are_not_taken_for_a_fault_that_can_be_healed():
+    def slow(said, job):
+        is_late = "rebooted" in said and job.about.plan.faults[0].for_ms < 91_000
+        return {"inconclusive": "unproved fault", "late_s": 91.0} if is_late else {}
+
+    grid = Simulation(space_of(site(), only=["after a reboot"]), changed=slow)
+    assert [job.options.heal_from_s for job in grid.runs("rebooted")] == [None, None]
 
 
 @pytest.mark.parametrize("how", ["exempt", "attached"])

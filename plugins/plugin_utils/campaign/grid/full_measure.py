@@ -41,7 +41,8 @@ def next_measuring_run(
     plan = _next_plan(cell, usual, progress, space, awaits_takeover) if progress.has_tries_left else None
     if plan is None:
         return None
-    if not _is_extended(plan, usual, space):
+    # Playbooks end by themselves, even if a slow reboot before them has made their plan as long.
+    if cell.column.is_of_controller or not _is_extended(plan, usual, space):
         return run_of(plan, progress, is_repeat=bool(progress.failed))
     if awaits_takeover:  # its first run is extended already
         run = run_of(plan, progress, is_repeat=bool(progress.failed))

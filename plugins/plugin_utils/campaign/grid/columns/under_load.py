@@ -24,7 +24,7 @@ from ..cell_words import CostOf, cell_detail, cell_text, hit_hosts, inconclusive
 from ..column import Column, GridCell
 from ..full_measure import next_measuring_run
 from ..grid_results import CellResult, CellState
-from ..repeats import MIN_FAULT_MS
+from ..repeats import LONGEST_FAULT_MS, MIN_FAULT_MS
 
 BEFORE_MS = 1500
 MIN_AFTER_MS = 3000
@@ -59,7 +59,8 @@ class UnderLoad(Column):
     def plan(self, cell: GridCell, space: Space, stretch: int = 1) -> FaultPlan:
         """Return the plan of a cell, whose variants must be among the choices; `stretch` makes it longer."""
         usual = self.timetable(space)
-        times = usual._replace(for_ms=stretch * usual.for_ms, after_ms=stretch * usual.after_ms)
+        after_ms = min(stretch * usual.after_ms, max(usual.after_ms, LONGEST_FAULT_MS))
+        times = usual._replace(for_ms=stretch * usual.for_ms, after_ms=after_ms)
         if within_ms := self.time_to_serve_ms(cell, space):
             # Nothing can take over, so the fault is short. The tail ends once the site serves again.
             after_ms = within_ms + round(1000 * CALM_S) + MIN_AFTER_MS
