@@ -205,6 +205,16 @@ def test_a_unit_that_is_slow_to_stop_proves_the_fault_and_runs_again(node, slow_
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(("second_start", "is_proved"), [("sleep 60", True), ("false", False)])
+def test_a_slow_start_ends_the_fault_but_a_failed_one_does_not(node, start_units, second_start, is_proved):
+    before = f"ExecStartPre=sh -c 'mkdir /run/started-{is_proved} || {second_start}'"
+    (unit,) = start_units({"again.service": ["[Service]", before, "ExecStart=sleep infinity"]})
+    ledger = stage(node, NODE, [process(1, 4, units=[unit], action="kill")], pace=1).finish()
+    node.on(NODE, f"rmdir /run/started-{is_proved}")
+    assert [entry["probe_passed"] for entry in ledger if entry["event"] == "gone"] == [is_proved]
+
+
+@pytest.mark.slow
 def test_a_unit_that_is_still_stopping_at_the_end_runs_again_with_its_socket(node, start_units):
     lines = ["[Unit]", "Requires=late.socket", "[Service]", IGNORES_SIGTERM, "TimeoutStopSec=8"]
     socket, service = start_units({"late.socket": ["[Socket]", "ListenStream=@late"], "late.service": lines})
