@@ -123,7 +123,7 @@ def test_a_dependent_that_a_stop_takes_down_is_a_failure_and_is_started_again(si
 
 
 def test_a_unit_that_counts_as_active_without_a_process_has_stayed_down_and_is_healed(site):
-    assert run(site, process("kill", "legacy", "app1")) == []
+    assert run(site, process("kill", "legacy", "app1"), status=10) == [("restarts", ["app1"])]
     assert record(site / "runs/latest", "results.json")["faults"][0]["stayed_down"] == {
         "app1": ["legacy.service"]
     }
