@@ -59,8 +59,11 @@ class UnderLoad(Column):
     def plan(self, cell: GridCell, space: Space, stretch: int = 1) -> FaultPlan:
         """Return the plan of a cell, whose variants must be among the choices; `stretch` makes it longer."""
         usual = self.timetable(space)
-        after_ms = min(stretch * usual.after_ms, max(usual.after_ms, LONGEST_FAULT_MS))
-        times = usual._replace(for_ms=stretch * usual.for_ms, after_ms=after_ms)
+        # A slow shutdown stretches a fault many times over, but the site needs no more time after it.
+        longest_after_ms = max(usual.after_ms, LONGEST_FAULT_MS)
+        times = usual._replace(
+            for_ms=stretch * usual.for_ms, after_ms=min(stretch * usual.after_ms, longest_after_ms)
+        )
         if within_ms := self.time_to_serve_ms(cell, space):
             # Nothing can take over, so the fault is short. The tail ends once the site serves again.
             after_ms = within_ms + round(1000 * CALM_S) + MIN_AFTER_MS
