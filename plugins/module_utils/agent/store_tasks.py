@@ -9,7 +9,7 @@ from typing import Any
 from ..load.hidden_parts import with_hidden_parts
 from ..paths import run_dir
 from ..stores import places, reading_back, surveying
-from ..stores.connection import MissingDriver, Store, error_words
+from ..stores.connection import MissingDriver, Store, error_words, restore_marker
 from .lock import require_unlocked
 
 
@@ -56,6 +56,16 @@ def ask_server(check: bool, run: str, store: Store, generators: list[str], addre
         return {"error": error_words(error)}
     first = min(acknowledged, key=lambda value: int(value.rpartition("-")[2]), default=None)
     return {"has_first": first in read.values}
+
+
+def expect_restore(check: bool, place: str, is_due: bool) -> dict[str, Any]:
+    """Tell this host's load whether a restore is still to bring its place back."""
+    require_unlocked()
+    if is_due:
+        restore_marker(place).touch()
+    else:
+        restore_marker(place).unlink(missing_ok=True)
+    return {"changed": True}
 
 
 def remove_places(check: bool) -> dict[str, Any]:

@@ -61,7 +61,7 @@ from .sleeping_loops import end_sleeps, find_loops
 from .states import holds
 from .store_accounts import store_accounts
 from .store_relay import route_to_relay, start_relay
-from .store_tasks import ask_server, create_place, read_back, remove_places, survey_store
+from .store_tasks import ask_server, create_place, expect_restore, read_back, remove_places, survey_store
 from .unit import start_unit
 from .unit_facts import describe
 from .unit_needs import unit_needs
@@ -446,7 +446,7 @@ OF_A_TWIN = (
 OF_A_DIFF = (host_contents, ask_pages, errors_about, restart_outdated)
 OF_A_REHEARSAL = (
     list_jobs, start_job, job_state, stop_job, find_certificates, replace_certificates, served_certificates,
-    restart_unit, ask_server, job_gap, find_loops, end_sleeps, start_surge, surge_state, strain,
+    restart_unit, ask_server, expect_restore, job_gap, find_loops, end_sleeps, start_surge, surge_state, strain,
 )  # fmt: skip
 OF_ALERTS = (
     find_monitors, notified_hosts, ask_monitor, read_monitor_files, cover_monitor_files,

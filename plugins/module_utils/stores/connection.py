@@ -13,11 +13,12 @@ import socket
 import threading
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Mapping
+from pathlib import Path
 from typing import Any, Callable
 
 from ..linux.keepalive import probe_every_second
 from ..load.client_variables import variable, without_values
-from ..paths import AGENT
+from ..paths import AGENT, STORE_PLACES
 from ..workload import COLLECTION
 from .relay import Relay
 
@@ -161,6 +162,14 @@ class StoreConnection(ABC):
     def create(self) -> None:
         """Create the place, unless it exists."""
 
+    def create_again(self) -> None:
+        """Create a place that the store has lost, unless a restore is to bring it back.
+
+        Most restores fail if a table of their backup exists already.
+        """
+        if not restore_marker(self.place).exists():
+            self.create()
+
     @abstractmethod
     def write(self, value: str) -> None:
         """Send a value once, and return when the store has acknowledged it."""
@@ -190,6 +199,11 @@ class StoreConnection(ABC):
     def describe_eviction(self) -> str:
         """Return a clause on the values that the server has removed to free memory; empty if it has not."""
         return ""
+
+
+def restore_marker(place: str) -> Path:
+    """Return the file that exists while a place waits for the restore of a backup."""
+    return STORE_PLACES / f"{place}.restoring"
 
 
 def driver_of(store: Store) -> type[StoreConnection]:

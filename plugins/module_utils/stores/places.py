@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterator
 
 from ..linux.files import lock_folder, read_json, write_json
 from ..paths import STORE_PLACES
-from .connection import MissingDriver, Store, StoreConnection, error_words, on_any_host
+from .connection import MissingDriver, Store, StoreConnection, error_words, on_any_host, restore_marker
 
 CONNECT_S = 2.0
 WORK_S = 10.0
@@ -48,6 +48,7 @@ def remove(store: Store) -> str:
         on_any_host(store, CONNECT_S, WORK_S, lambda connection: connection.remove())
     except Exception as error:
         return error_words(error)
+    restore_marker(store["place"]).unlink(missing_ok=True)
     noted.unlink()
     return ""
 

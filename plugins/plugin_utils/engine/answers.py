@@ -73,6 +73,7 @@ RETURNED = {
     "unplug_host": (),
     "end_breakdown": (),
     "ask_server": ("has_first", "error"),
+    "expect_restore": (),
     "create_place": ("error", "lacks_driver"),
     "read_back": ("found", "drops", "error"),
     "remove_places": ("left",),

@@ -43,7 +43,7 @@ class Connection(StoreConnection):
         try:
             self._channel.basic_publish("", self.place, value, PERSISTENT, mandatory=True)
         except pika.exceptions.UnroutableError:
-            self.create()
+            self.create_again()
             raise
 
     def read(self) -> list[str]:

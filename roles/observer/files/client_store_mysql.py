@@ -80,7 +80,7 @@ class Connection(StoreConnection):
             self._cursor.execute(f"INSERT INTO {self.place} VALUES (%s)", [value])
         except pymysql.err.ProgrammingError as error:
             if error.args[0] == ER.NO_SUCH_TABLE:
-                self.create()
+                self.create_again()
             raise
 
     def count_waiting_writes(self, seconds: float) -> int:

@@ -78,7 +78,7 @@ class Connection(StoreConnection):
         try:
             self._cursor.execute(f"INSERT INTO {self.place} VALUES (%s)", [value])
         except psycopg2.errors.UndefinedTable:
-            self.create()
+            self.create_again()
             raise
 
     def count_waiting_writes(self, seconds: float) -> int:

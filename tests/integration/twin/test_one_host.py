@@ -17,6 +17,8 @@ MISTAKES = {
     "certificate: forum.example.com": "roles/mail/tasks/main.yml",
     "lost writes": "backup.yml",
 }
+STRICT_RESTORE = "runuser -u postgres -- pg_restore --dbname forum /var/backups/forum/forum.dump"
+"""It fails if the load has created its table on the new host."""
 SLOW_START = """
 - hosts: forum
   become: true
@@ -43,7 +45,7 @@ def with_restore(site, name, **keys):
 def test_each_mistake_is_found_with_its_file(tmp_path):
     site = one_host_site.write_twin(tmp_path / "site", "onewrong", "10.77.246.0/24", has_mistakes=True)
     with cluster(site, "onewrong"):
-        with_restore(site, "onewrong")
+        with_restore(site, "onewrong", restore=STRICT_RESTORE)
         summary = grid(site, 10, "--only", "scheduled jobs,certificates renewed,replaced")
     where = {finding.kind: finding.diagnosis.where[0] for finding in summary.findings}
     assert where.keys() == MISTAKES.keys()

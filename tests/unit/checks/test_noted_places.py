@@ -5,8 +5,10 @@
 from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
 
-from ansible_collections.foundation.testbed.plugins.module_utils.stores import places
+from ansible_collections.foundation.testbed.plugins.module_utils.agent import store_tasks
+from ansible_collections.foundation.testbed.plugins.module_utils.stores import connection, places
 
 
 def test_many_writers_can_note_one_place_at_once(tmp_path, monkeypatch):
@@ -25,3 +27,17 @@ def test_a_load_removes_what_an_earlier_run_has_left_but_not_the_place_of_anothe
         places.note(store | {"place": place})
     places.remove_earlier(store | {"place": "carts"}, ["orders", "carts"])
     assert removed == ["earlier"]
+
+
+def test_a_load_creates_a_lost_place_again_unless_its_restore_is_due(tmp_path, monkeypatch):
+    monkeypatch.setattr(connection, "STORE_PLACES", tmp_path)
+
+    def is_created_again(place):
+        session = mock.Mock(place=place)
+        connection.StoreConnection.create_again(session)
+        return session.create.called
+
+    store_tasks.expect_restore(False, "orders", is_due=True)
+    assert (is_created_again("orders"), is_created_again("carts")) == (False, True)
+    store_tasks.expect_restore(False, "orders", is_due=False)
+    assert is_created_again("orders")

@@ -12,6 +12,7 @@ from .....module_utils.paths import STATE
 from .....module_utils.power.new_disk import can_replace, replace_host
 from .....module_utils.services import short_name
 from .....module_utils.words import listed
+from ....engine.answers import problem_of
 from ....engine.looking import WINDOW_S, Cartographer
 from ....engine.relaying import open_relay
 from ....engine.returning import Serving, missing_parts
@@ -25,7 +26,7 @@ from ....records.rehearsal import Item, Rehearsal, Status
 from ....records.site_map import Flow, Return, RunMaps
 from ....report.words import took
 from ....twin.standing_in import StandingIn
-from .job_runner import JobRunner, Stopped
+from .job_runner import ANSWER_S, JobRunner, Stopped
 from .refusal import refused_units, unexplained
 from .steps import StepResult, run_step
 
@@ -80,12 +81,14 @@ class Replacing:
         if not (result := self._back_up()).has_succeeded:
             yield self._of_step("backup", result, BACKUP_FAILED)
             return
+        self._expect_restore(is_due=True)
         replaced_s = self._record.replaced_s = self._runner.now_s()
         self._record.write(self._run.folder)
         for host in self._hosts:
             replace_host(self._standing_in.paths, host)
         self._standing_in.install_trust(self._hosts)  # the new disk may be older than an authority
         name, result = self._set_up()
+        self._expect_restore(is_due=False)
         self._reopen_relays()
         if planned.backup:
             self._record.unsaved_s = (backup_s, self._runner.now_s())
@@ -133,6 +136,16 @@ class Replacing:
             if not copied.has_succeeded:
                 raise Stopped(f"the kept folder was not put back: {copied.log or copied.obstacle}")
         return "restore", self._step("restore", self._planned.restore)
+
+    def _expect_restore(self, is_due: bool) -> None:
+        """Keep the loads from creating their tables on the new disk before the restore does, or let them."""
+        if not self._planned.restore:
+            return
+        for part, *_others in self._run.plan.store_writers:
+            question = {"place": store_of(self._run.name, part)["place"], "is_due": is_due}
+            host = self._runner.rehearsing.hosts.by_name[part.host]
+            if problem := problem_of(host.ask_in_turn("expect_restore", question, ANSWER_S)):
+                raise Stopped(f"{part.host}: {problem}")
 
     def _reopen_relays(self) -> None:
         """Give the new disk the relays of the old one. If one stays closed, its store cannot be read back."""
