@@ -316,6 +316,16 @@ def test_an_outage_that_began_before_the_fault_fails_the_grid_but_not_the_cell()
     assert [finding.cause for finding in grid.summary.findings] == [()]
 
 
+def test_an_outage_that_began_just_before_a_fault_which_causes_one_is_no_further_finding():
+    early = iter([{}, {"began_in_outage": True}])
+    grid = Simulation(
+        space_of(only=PAUSED),
+        when_paused(FOREVER_S),
+        changed=lambda said, _job: next(early, {}) if "paused" in said else {},
+    )
+    assert [finding.cause != () for finding in grid.summary.findings] == [True]
+
+
 def starved(said, _job):
     return (
         {"inconclusive": "undecided", "failures": {}, "suspected": {"outage": "Slow."}}

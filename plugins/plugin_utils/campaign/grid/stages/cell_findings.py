@@ -116,11 +116,11 @@ class CellFindings:
                 continue
             earlier = [run for run in failed if kind == OUTAGE and run.outcome.site.began_in_outage]
             own = [run for run in failed if run not in earlier]
-            if earlier:
-                yield CellFinding(kind, earlier[0], earlier[0], len(earlier), Tally(), needs_faults=False)
-            if own:
+            if own:  # the fault then also explains why an earlier outage has lasted so long
                 since = [run for run in runs[runs.index(own[0]) :] if run not in earlier]
                 yield self._finding(kind, own, since)
+            else:
+                yield CellFinding(kind, earlier[0], earlier[0], len(earlier), Tally(), needs_faults=False)
 
     def _is_fresh(self, run: Episode, kind: str) -> bool:
         """Return whether no earlier cell is suspected of a run's failure. Attached hosts have no resets."""
