@@ -49,6 +49,7 @@ class Topic(StrEnum):
     ADDRESS_STAYS = "the-floating-address-does-not-move"
     BAD_TAKEOVER = "the-standby-takes-over-but-does-not-serve"
     TWO_HOLDERS = "two-hosts-hold-one-address"
+    LONE_HOLDER = "a-host-that-is-cut-off-takes-the-address"
     SHARE_FAILS = "a-share-of-the-requests-fails"
     SINGLE_HOST = "there-is-only-one-host"
     SLOW_FAILOVER = "a-failover-takes-too-long"

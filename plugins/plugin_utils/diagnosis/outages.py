@@ -70,7 +70,7 @@ def diagnose_outage(scene: Scene, outage: Outage) -> Diagnosis:
     for flow in _only_entrances(case):
         entrance = DownUnit(scene, node, flow.callee.unit, outage.to_s)
         case = replace(case, out_until_s=min(case.out_until_s, answering_again_s(scene, fault, entrance)))
-    if diagnosis := _of_floating_address(case):
+    if diagnosis := _of_floating_address(case) or _of_lone_holder(case):
         return diagnosis
     if diagnosis := _of_balancer(case) or _of_single_host(case):
         return diagnosis
@@ -213,6 +213,29 @@ def _of_floating_address(case: _Case) -> Diagnosis | None:
         held = _held(case, flow)
         if held and (not case.hit_units or flow.callee.unit in case.hit_units):
             return _without_takeover(case, held)
+    return None
+
+
+def _of_lone_holder(case: _Case) -> Diagnosis | None:
+    """Explain an outage until the heal, throughout which a cut standby had the load's address too."""
+    scene = case.scene
+    outage = case.outage
+    if not (case.fault.type == "partition" and outage.until_heal):
+        return None
+    entrances = {flow.via for flow in scene.site_map.flows if flow.is_load}
+    start_s = scene.window(case.fault)[0]
+    for address, old, new, period in overlaps(scene.results.holdings):
+        has_taken_it = address in entrances and new == case.node and start_s <= period.from_s
+        has_lasted = period.from_s <= outage.from_s + EDGE_S and explains(outage, period.to_s)
+        if has_taken_it and has_lasted:
+            took = f"{scene.names(new)} took {address} after {period.from_s - start_s:.1f} s"
+            return Diagnosis(
+                title=f"A host that is cut off takes {address} too",
+                cause=f"{address} moves to a host that is cut off",
+                why=[f"{took} of the fault, although {scene.names(old)} kept it.", case.requests.seen],
+                where=places.of_address(scene, new, address),
+                topic=Topic.LONE_HOLDER,
+            )
     return None
 
 

@@ -52,6 +52,25 @@ def of_balancer(holdings, outage=UNTIL_HEAL, unit="haproxy", **keys):
     return diagnosis_of(pause(unit, "lb1"), "outage", outages=[outage], holdings=holdings, **keys)
 
 
+@pytest.mark.parametrize(
+    ("taken_s", "released_s", "outage", "is_the_cause"),
+    [
+        (2.1, 12, UNTIL_HEAL, True),
+        (6, 12, UNTIL_HEAL, False),
+        (2.1, 4, UNTIL_HEAL, False),
+        (2.1, 12, Outage(from_s=2, to_s=8, proved_s=6, during=["one"]), False),
+    ],
+    ids=["throughout", "taken later", "released early", "the site served meanwhile"],
+)
+def test_a_standby_that_is_cut_off_and_takes_the_address_explains_only_an_outage_that_lasts_as_long(
+    taken_s, released_s, outage, is_the_cause
+):
+    cut = {"type": "partition", "nodes": ["lb2"], "peers": ["lb1", "lb2"]}
+    holdings = [holding("lb1"), holding("lb2", taken_s, released_s)]
+    found = diagnosis_of(cut, "outage", outages=[outage], holdings=holdings)
+    assert (found.topic == Topic.LONE_HOLDER) == is_the_cause
+
+
 def test_an_address_that_stays_leads_to_the_files_that_name_it():
     found = of_balancer([holding("lb1")], error=TIMEOUT)
     assert found.why == [
