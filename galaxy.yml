@@ -1,7 +1,7 @@
 ---
 namespace: foundation
 name: testbed
-version: 0.40.3
+version: 0.40.4
 readme: README.md
 authors:
   - Foundation Testbed maintainers
