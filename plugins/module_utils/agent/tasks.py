@@ -446,7 +446,8 @@ OF_A_TWIN = (
 OF_A_DIFF = (host_contents, ask_pages, errors_about, restart_outdated)
 OF_A_REHEARSAL = (
     list_jobs, start_job, job_state, stop_job, find_certificates, replace_certificates, served_certificates,
-    restart_unit, ask_server, expect_restore, job_gap, find_loops, end_sleeps, start_surge, surge_state, strain,
+    restart_unit, ask_server, expect_restore, job_gap, find_loops, end_sleeps, start_surge, surge_state,
+    strain,
 )  # fmt: skip
 OF_ALERTS = (
     find_monitors, notified_hosts, ask_monitor, read_monitor_files, cover_monitor_files,

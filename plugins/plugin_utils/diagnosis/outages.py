@@ -220,7 +220,8 @@ def _of_lone_holder(case: _Case) -> Diagnosis | None:
     """Explain an outage until the heal, throughout which a cut standby had the load's address too."""
     scene = case.scene
     outage = case.outage
-    if not (case.fault.type == "partition" and outage.until_heal):
+    is_cut_off = bool(case.fault.nodes.get(case.node, {}).get("blocked"))
+    if not (is_cut_off and outage.until_heal):
         return None
     entrances = {flow.via for flow in scene.site_map.flows if flow.is_load}
     start_s = scene.window(case.fault)[0]
