@@ -45,7 +45,7 @@ def with_restore(site, name, **keys):
 def test_each_mistake_is_found_with_its_file(tmp_path):
     site = one_host_site.write_twin(tmp_path / "site", "onewrong", "10.77.246.0/24", has_mistakes=True)
     with cluster(site, "onewrong"):
-        with_restore(site, "onewrong", restore=STRICT_RESTORE)
+        with_restore(site, "onewrong")
         summary = grid(site, 10, "--only", "scheduled jobs,certificates renewed,replaced")
     where = {finding.kind: finding.diagnosis.where[0] for finding in summary.findings}
     assert where.keys() == MISTAKES.keys()
@@ -56,7 +56,7 @@ def test_the_corrected_site_passes_unedited_and_with_a_restore_unless_the_backup
     site = one_host_site.write_twin(tmp_path / "site", "onehost", "10.77.247.0/24")
     with cluster(site, "onehost"):
         unedited = grid(site, 0)
-        with_restore(site, "onehost")
+        with_restore(site, "onehost", restore=STRICT_RESTORE)
         restored = grid(site, 0, "--only", "replaced")
         with_restore(site, "onehost", restore="curl -fsS https://backups.example.net/forum.sql")
         sealed = grid(site, 0, "--only", "replaced")
