@@ -119,6 +119,14 @@ def test_any_fault_explains_an_error_until_30_s_after_its_nodes_have_recovered(o
     assert error_at(11, faults=[other], never_exits=True) == "fail"
 
 
+def test_of_two_faults_that_excuse_an_exit_the_one_that_began_last_is_named():
+    earlier = fault("storage", {"action": "read_only"}).model_copy(update={"id": "disk", "start_s": 8})
+    exits = {"n1": NodeExits(exits=[ended(10.0, **KILLED)], oom_kills=[], unrecorded=[])}
+    for faults in ([earlier, fault("process", KILL)], [fault("process", KILL), earlier]):
+        (one,) = by_rule(crashes, PLAN.model_copy(update={"faults": faults}), exits=exits).judged
+        assert (one.verdict, one.excuse.name) == ("pass", "a process fault")
+
+
 def test_a_fault_that_found_no_target_explains_no_error():
     idle = [{"event": "idle", "node": "n2", "t_s": 9.9}]
     assert error_at(11, faults=[fault("process", KILL, "n2")], ledger=idle) == "fail"

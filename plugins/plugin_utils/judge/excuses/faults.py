@@ -31,7 +31,8 @@ def excuses(evidence: RunEvidence) -> Iterator[Excuse]:
     Excuses: **A fault** of a type in the next table explains what happens on its nodes, from its start until
     just after they have recovered.
     """
-    for fault in evidence.plan.faults:
+    # Of several faults that fit, the one that began last is the likeliest cause.
+    for fault in sorted(evidence.plan.faults, key=lambda fault: fault.start_s, reverse=True):
         own = [entry for entry in evidence.records.ledger if entry.get("fault") == fault.id]
         for node, program in (fault.nodes | fault.power).items():
             entries = [entry for entry in own if entry.get("node") == node]
