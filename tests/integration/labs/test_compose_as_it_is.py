@@ -84,8 +84,8 @@ def shop(tmp_path_factory, builder):
         ("api-1", "cd /sys/fs/cgroup; cat cpu.max cpu/cpu.cfs_quota_us 2>&- | cut -c-6", "50000"),
         (
             "api-1",
-            "cat /run/secrets/password; getent hosts database; ls /dev/shm",
-            f"open sesame {NET}.13 database ready",
+            "cat /run/secrets/password; getent hosts database; ls /dev/shm/ready",
+            f"open sesame {NET}.13 database /dev/shm/ready",
         ),
         ("api-2", "for d in / /data /run /scripts; do touch $d/x 2>&- && echo $d; done; true", "/data /run"),
         ("api-2", "grep -E 'CapBnd|NoNew' /proc/1/status", "CapBnd: 0000000000000000 NoNewPrivs: 1"),

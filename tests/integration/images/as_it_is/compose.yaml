@@ -4,6 +4,7 @@ services:
     image: testbed-as-it-is
     build: {context: ., args: {WORD: first}}
     deploy: {replicas: 2, resources: {limits: {memory: 64M, cpus: "0.5"}}}
+    restart: unless-stopped
     ports: ["80"]
     links: ["db:database"]
     read_only: true
