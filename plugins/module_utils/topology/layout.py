@@ -89,13 +89,17 @@ def up(part: Part) -> None:
     parts.BEFORE.parent.mkdir(parents=True, exist_ok=True)
     write_json(parts.BEFORE, before)
     if not part.complete:
-        alone = before["sysctls"][f"{device}/forwarding"] == "0"
-        _nft.load(frames_of(part, device, alone))
+        _nft.load(frames_of(part, device, _forwards_alone(before, device)))
         for name, value in wanted.items():
             (_SYSCTL / name).write_text(value, encoding="ascii")
         set_ways(part, device, part.ways(), {})
     if part.held_ms():
         hold(part, device)
+
+
+def _forwards_alone(before: dict[str, Any], device: str) -> bool:
+    """Return whether only the topology forwards from a device; Docker, for one, turns that on earlier."""
+    return bool(before.get("sysctls", {}).get(f"{device}/forwarding") == "0")
 
 
 def hold(part: Part, device: str) -> None:
@@ -157,7 +161,8 @@ def missing(part: Part) -> list[str]:
         return [f"no network device has the address {part.own}"]
     lacks = []
     if not part.complete:
-        if not _has_rules("inet", rules.TABLE, 4):
+        alone = _forwards_alone(read_json(parts.BEFORE) or {}, device)
+        if not _has_rules("inet", rules.TABLE, rules.FRAME_RULES + alone):
             lacks.append(f"the rules of the table inet {rules.TABLE}")
         lacks += [
             f"net.ipv4.conf.{name.replace('/', '.')} = {value}"

@@ -17,6 +17,8 @@ _ARRIVING, _THROUGH, _LEAVING = -310, -310, 8000
 # The queue of the first neighbour, below those of link faults; the handle of the netem tree.
 FIRST_QUEUE, HANDLE = 0x7000, TOPOLOGY_HANDLE
 _FIRST_CLASS = 2
+FRAME_RULES = 3
+"""The number of rules in `frames`, without the one for `alone`."""
 
 
 def frames(

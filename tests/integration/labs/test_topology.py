@@ -245,6 +245,8 @@ def test_another_topology_takes_the_place_of_the_former_and_a_mesh_leaves_nothin
     wait_until(lambda: ring.links("n1", "n2") == 2, "the hub")
     assert ring.lay_out(topology="mesh", network_latency=None) > 0
     assert ring.links("n1", "n2") == 1
+    as_inherited = ring.on("observer1", "sysctl net.ipv4.conf.host0.forwarding").strip()
+    assert "host0.forwarding = " in as_inherited
     for state in ring.state().values():
         assert "topology" not in state and "proto 197" not in state
-        assert "host0.forwarding = 0" in state and "conf.all.send_redirects = 1" in state
+        assert as_inherited in state and "conf.all.send_redirects = 1" in state
