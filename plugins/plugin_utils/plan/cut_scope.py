@@ -38,9 +38,11 @@ class CutScope:
         """Return whether the peers include all nodes that are likely to listen to a host's multicast.
 
         Such a packet leaves once, so its sender can impair it only for all receivers or for none. The likely
-        listeners are the nodes that run one of the host's units, or else all other nodes.
+        listeners are the nodes that run one of the host's units, or else all other nodes. A unit that every
+        node runs, such as an agent for logs, does not tell who listens.
         """
         others = [node for node in self.units if node != host]
-        own_units = set(self.units.get(host, ()))
+        everywhere = set(self.units.get(host, ())).intersection(*self.units.values())
+        own_units = set(self.units.get(host, ())) - everywhere
         listeners = [node for node in others if own_units.intersection(self.units[node])] or others
         return bool(listeners) and set(listeners) <= set(peers)

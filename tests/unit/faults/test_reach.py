@@ -155,6 +155,8 @@ def test_multicast_is_impaired_if_all_likely_listeners_are_peers(host, peers, is
     assert SCOPE.complete({"affected": peers}, host, False)["multicast"] is is_impaired
     assert SCOPE.complete({"blocked": peers}, host, True)["multicast"] is is_impaired
     assert "multicast" not in SCOPE.complete({"blocked": peers}, host, False)
+    with_agent = CutScope({node: [*units, "rsyslog"] for node, units in SCOPE.units.items()}, ["o1"])
+    assert with_agent.complete({"affected": peers}, host, False)["multicast"] is is_impaired
 
 
 @pytest.mark.parametrize(
