@@ -210,7 +210,8 @@ def test_a_repository_that_is_not_listed_is_closed(site):
     folder = site[0]
     described = yaml.safe_load((folder / f"inventories/{NAME}/cluster.yml").read_text())
     write_project(folder, described["group_image"], downloads=[])
-    on(site, "web1", "rpm -e pages; dnf clean all")
+    remove = "- {hosts: web, gather_facts: false, tasks: [shell: rpm -e pages; dnf clean all]}"
+    (folder / "site.yml").write_text(remove + PLAYBOOK)
     output = call(folder, "up", "-i", NAME, status=2)
     assert any("To open them" in line and line.endswith(DOWNLOAD) for line in output.splitlines())
     assert on(site, "web1", "rpm -qa") == []
