@@ -1870,3 +1870,19 @@ releases:
     fragments:
       - restore.yml
     release_date: '2027-01-09'
+  0.40.5:
+    changes:
+      bugfixes:
+        - A link fault or a partition with ``peers`` between two balancers cuts their
+          multicast also if every host runs a common unit. The standby then takes
+          the floating address.
+        - If several faults excuse an exit, the note names the one that began last.
+        - On a machine that forwards packets, as one with Docker does, ``up`` no longer
+          lays out an unchanged topology again.
+      minor_changes:
+        - The testbed needs pytest-testinfra 11.
+      release_summary: Fixes for partitions and topologies. The stored formats are
+        unchanged.
+    fragments:
+      - 0.40.5.yml
+    release_date: '2027-01-09'
