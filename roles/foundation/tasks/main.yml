@@ -10,7 +10,7 @@
     name: "{{ testbed_roles.etcd }}"
     tasks_from: configure.yml
   vars:
-    testbed_options_only: true
+    testbed_options_only: true # noqa: var-naming[no-role-prefix]
   when: "'etcd' not in testbed_deploying | default(['etcd'])"
 
 - name: Install the service
