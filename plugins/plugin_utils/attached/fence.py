@@ -14,7 +14,6 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible.executor.task_executor import TaskExecutor
 from ansible.plugins.callback import CallbackBase
 
 ALLOWED_FILE = "allowed.json"
@@ -37,9 +36,12 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
     def __init__(self, *arguments: Any, **options: Any):
         super().__init__(*arguments, **options)
         try:
+            # Imported here, so that an Ansible without it ends as below.
+            from ansible.executor.task_executor import TaskExecutor
+
             allowed = json.loads(Path(__file__).with_name(ALLOWED_FILE).read_text(encoding="utf-8"))
             TaskExecutor._get_connection = _fenced(TaskExecutor._get_connection, {*allowed, *CONTROLLER})
-        except (AttributeError, OSError, ValueError) as error:
+        except (AttributeError, ImportError, OSError, ValueError) as error:
             # After any other exception, Ansible would warn, and run the playbook without this plugin.
             raise SystemExit(f"This Ansible cannot be kept to the attached hosts: {error}") from None
 
