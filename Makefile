@@ -65,7 +65,7 @@ shop: setup-shop ## Find the two bugs of the example shop, a Compose application
 gallery: setup-run ## Run each finding of docs/findings.md and its control once; resumes (ARGS='etcd --runs 5')
 	@PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.gallery.running $(ARGS)
 
-scenarios: setup-run ## Run every shipped scenario against its expected verdict; resumes (90 minutes; ARGS=foundation)
+scenarios: setup-run ## Run every shipped scenario against its expected verdict; resumes (over an hour; ARGS=foundation)
 	@PYTHONPATH=$(CURDIR)/.collections python -m ansible_collections.foundation.testbed.tests.shipped_scenarios $(ARGS)
 
 run: setup-run ## Run SCENARIO=name (or all) on the running cluster; ARGS=-v shows every task

@@ -162,7 +162,7 @@ def missing(part: Part) -> list[str]:
     lacks = []
     if not part.complete:
         alone = _forwards_alone(read_json(parts.BEFORE) or {}, device)
-        if not _has_rules("inet", rules.TABLE, rules.FRAME_RULES + alone):
+        if not _has_rules("inet", rules.TABLE, rules.frame_rules(alone)):
             lacks.append(f"the rules of the table inet {rules.TABLE}")
         lacks += [
             f"net.ipv4.conf.{name.replace('/', '.')} = {value}"

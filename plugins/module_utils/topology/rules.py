@@ -17,8 +17,6 @@ _ARRIVING, _THROUGH, _LEAVING = -310, -310, 8000
 # The queue of the first neighbour, below those of link faults; the handle of the netem tree.
 FIRST_QUEUE, HANDLE = 0x7000, TOPOLOGY_HANDLE
 _FIRST_CLASS = 2
-FRAME_RULES = 3
-"""The number of rules in `frames`, without the one for `alone`."""
 
 
 def frames(
@@ -47,6 +45,11 @@ def frames(
         "counter name forwarded accept\n"
         f"{rest}  }}\n}}\n"
     )
+
+
+def frame_rules(alone: bool) -> int:
+    """Return how many rules the script of `frames` has."""
+    return 4 if alone else 3
 
 
 def _set(name: str, kind: str, members: Iterable[str]) -> str:

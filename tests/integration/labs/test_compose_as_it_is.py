@@ -18,6 +18,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.oci.installed i
     ROOT as CONTAINER_ROOT,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.images.origin import PROGRAMS
+from ansible_collections.foundation.testbed.tests.support import probes
 from ansible_collections.foundation.testbed.tests.support.oci_images import debian_layers
 from own_project import call
 from support import ROOT
@@ -84,8 +85,8 @@ def shop(tmp_path_factory, builder):
         ("api-1", "cd /sys/fs/cgroup; cat cpu.max cpu/cpu.cfs_quota_us 2>&- | cut -c-6", "50000"),
         (
             "api-1",
-            "cat /run/secrets/password; getent hosts database; ls /dev/shm/ready",
-            f"open sesame {NET}.13 database /dev/shm/ready",
+            f"cat /run/secrets/password; getent hosts database; ls --ignore={probes.PREFIX}* /dev/shm",
+            f"open sesame {NET}.13 database ready",
         ),
         ("api-2", "for d in / /data /run /scripts; do touch $d/x 2>&- && echo $d; done; true", "/data /run"),
         ("api-2", "grep -E 'CapBnd|NoNew' /proc/1/status", "CapBnd: 0000000000000000 NoNewPrivs: 1"),
