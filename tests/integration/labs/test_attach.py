@@ -8,12 +8,11 @@ import base64
 import json
 import shutil
 import subprocess
-from pathlib import Path
 
-import hiredis
 import pytest
 import staging_site
 import yaml
+from ansible_collections.foundation.testbed.tests.support.node_wheels import install_for_node
 from judging import judgements, last_campaign, last_results
 from own_project import call
 from staging_site import HOSTS, KEYS, NETWORK, on
@@ -103,14 +102,15 @@ def test_the_grid_command_measures_a_failover_and_holds_faults_only_after_new_co
     assert not summary.resets_system
 
 
-def test_a_load_that_writes_needs_new_consent_and_a_driver_and_removes_only_its_own_key(site):
+def test_a_load_that_writes_needs_new_consent_and_a_driver_and_removes_only_its_own_key(site, tmp_path):
     url = f"redis://:{{{{ redis_password }}}}@{NETWORK}.{HOSTS['cache1']}/3"
     redis = "redis-cli --no-auth-warning -n 3 -a $(sed -n 's/^requirepass //p' /etc/redis/redis.conf)"
     change(site / SYSTEM, lambda system: system.update(load=url))
     call(site, "run", scenario(site), status=2)
     assert "creates a key" in call(site, "up", "--yes")
     assert "python3-hiredis" in call(site, "run", scenario(site), status=12)
-    packed = subprocess.check_output(["tar", "cz", "hiredis"], cwd=Path(hiredis.__file__).parents[1])
+    install_for_node(tmp_path / "drivers", "hiredis")
+    packed = subprocess.check_output(["tar", "cz", "hiredis"], cwd=tmp_path / "drivers")
     unpack = f"base64 -d <<END | tar xz -C {DRIVERS}\n{base64.encodebytes(packed).decode()}END"
     on("cache1", f"{redis} SET testbed_of_the_user 1; {unpack}")
     try:

@@ -18,6 +18,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.site_node i
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.hosts import STATE_DIR
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.open_line import OPEN_LOAD, OPEN_UNITS
 from ansible_collections.foundation.testbed.tests.support.certificates import write_certificates
+from ansible_collections.foundation.testbed.tests.support.node_wheels import install_for_node
 from judging import assert_judged, last_results
 from own_project import call, cluster
 from support import ROOT, record
@@ -143,12 +144,11 @@ def write(path, text):
 
 def fetch_from_pypi(folder, scratch):
     """Give the project certbot for Debian 12's Python, and the collection community.crypto."""
-    pip = [sys.executable, "-m", "pip", "--quiet"]
-    for_debian = ["--python-version=3.11", "--only-binary=:all:", "--no-compile"]
-    subprocess.run([*pip, "install", *for_debian, "--target", scratch / "pip", "certbot"], check=True)
+    install_for_node(scratch / "pip", "certbot", "typing-extensions")
     shutil.make_archive(folder / "pip", "tar", scratch, "pip")
     pins = (ROOT / "requirements/vm.txt").read_text().splitlines()
     ansible = next(line for line in pins if line.startswith("ansible=="))
+    pip = [sys.executable, "-m", "pip", "--quiet"]
     subprocess.run([*pip, "download", "--no-deps", "--dest", scratch, ansible], check=True)
     with zipfile.ZipFile(next(scratch.glob("ansible-*.whl"))) as wheel:
         names = [
