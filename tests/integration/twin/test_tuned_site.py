@@ -117,9 +117,10 @@ def test_a_service_that_its_socket_cannot_start_after_a_boot_is_found(site, defe
 
 
 def test_the_grid_reaches_the_balancer_and_keeps_a_service_down_although_requests_come_to_its_socket(site):
-    call(site, "grid", "--only", "web/gunicorn,stopped", "--labs", "1", timeout_s=1500)
+    call(site, "grid", "--only", "web/gunicorn,stopped", "--labs", "1", status=11, timeout_s=1500)
     grid = last_campaign(site).grid
     assert not grid.is_shallow
-    cells = [cell for cell in grid.cells if cell.state != CellState.NOT_TRIED]
-    assert {cell.state for cell in cells} == {CellState.PASSED}
-    assert max(cell.longest_s for cell in cells) > 2
+    cells = {cell.column: cell for cell in grid.cells if cell.state != CellState.NOT_TRIED}
+    assert cells["no fault"].state == CellState.PASSED
+    assert cells["stopped"].state == CellState.NOT_CHECKED  # the site exempts the tier
+    assert cells["stopped"].longest_s > 2
