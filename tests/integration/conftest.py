@@ -8,6 +8,7 @@ import warnings
 from pathlib import Path
 
 import pytest
+import staging_site
 from ansible_collections.foundation.testbed.tests.support.lab_sharing import LabScheduling, SharedLabs
 from ansible_collections.foundation.testbed.tests.support.marks import Marks
 from ansible_collections.foundation.testbed.tests.support.resuming import Resuming
@@ -68,6 +69,11 @@ def pytest_sessionfinish(session, exitstatus):
                 call(cluster.parents[2], "down", "-i", cluster.parent.name)
         else:
             lab.playbook("destroy")
+        if lab.testbed_id in running_labs():  # such as one whose vault's password only the worker had
+            with contextlib.suppress(AssertionError):
+                call(made, "down", "--lab", lab.testbed_id)
+    if staging_site.LAB in running_labs() - session.config.labs_before:  # it has no cluster.yml
+        staging_site.remove(made / "site")
 
 
 def pytest_addoption(parser):
