@@ -168,7 +168,7 @@ def test_no_command_deploys_or_erases_after_the_cluster_file_has_claimed_the_hos
         observer = {"address": cluster["nodes"].pop()["address"]}
         ssh = {"user": "deploy", "key": str(KEYS / "id_ed25519")}
         metal = {"ssh": ssh, "known_hosts": str(KEYS / "known_hosts"), "observers": [observer]}
-        cluster.update(provider="baremetal", node_count=4, baremetal=metal)
+        cluster.update(provider="baremetal", node_count=4, baremetal=metal | {"allow_erase": True})
 
     assert "is attached" in call(site, "reset", "--yes", status=12)
     change(site / CLUSTER, claim)
