@@ -21,6 +21,7 @@ STDERR = 2
 _INTERPRETER = re.compile(r"(python|pypy|perl|ruby|php|node|nodejs|lua)[\d.]*|(ba|da|a|z|k)?sh")
 _SUBCOMMAND = re.compile(r"[a-z][a-z_:-]{0,30}")
 _RUNS_JOBS = re.compile(r"(ana|f|super)?cron(d|ic)?|atd|x?inetd|sshd")
+_SERVES_A_CONTAINER = re.compile(r"docker-proxy|containerd-shim.*")
 
 
 class Member(NamedTuple):
@@ -56,7 +57,8 @@ def companions(members: Sequence[Member], main_pid: int) -> list[Member]:
     """Return the processes that have started with a unit, and run another program than its main one. Pure.
 
     What starts on demand is left out: the jobs of a scheduler, and all children of a process that hands its
-    sockets to other programs, as the masters of Postfix and Dovecot do.
+    sockets to other programs, as the masters of Postfix and Dovecot do. So are an engine's helpers for one
+    container, which end with that container.
     """
     by_pid = {member.pid: member for member in members}
     roots = [member for member in members if member.parent not in by_pid]
@@ -80,6 +82,7 @@ def companions(members: Sequence[Member], main_pid: int) -> list[Member]:
         for member in members
         if abs(member.age_s - unit_age_s) <= START_S
         and member.program.split()[0] != "sleep"
+        and not _SERVES_A_CONTAINER.fullmatch(member.program)
         and not (main and member.program == main.program)
         and not is_on_demand(member)
     ]
