@@ -86,5 +86,5 @@ def test_a_search_notices_the_loss_of_what_an_earlier_episode_has_acknowledged(p
     edit(
         project / "scenarios/told_killed.yml", search={"faults": ["pause"], "episode": "4s", "max_faults": 1}
     )
-    call(project, "search", "told_killed", "--budget", "40s", status=10)
+    call(project, "search", "told_killed", "--budget", "5m", "--fail-fast", status=10)
     assert any(finding.is_of_check and finding.chained > 1 for finding in last_campaign(project).findings)

@@ -66,6 +66,7 @@ def test_a_url_can_search_for_its_limit(site):
     assert 50 < max(step.rate for step in steps if step.held) < 250  # its pools serve 160 a second
 
 
+@pytest.mark.alone
 def test_a_sound_pool_recovers_from_overload_and_a_leaking_one_does_not(site):
     """It needs an idle machine, or that gives way first."""
     choose_mistakes(site)
