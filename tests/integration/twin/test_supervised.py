@@ -44,7 +44,9 @@ def assert_names_each_mistake(summary):
     assert any("/run/indexer/queue" in one.log for one in diagnoses)
 
 
+@pytest.mark.alone
 def test_each_mistake_is_shown_with_its_task_and_no_reset_runs_the_playbooks(tmp_path):
+    """On a busy machine the worker takes longer than `startsecs` to fail, so supervisor never gives up."""
     summary = grid(tmp_path, True, CELLS, 10)
     assert_names_each_mistake(summary)
     assert HELPED in summary.totals.remarks
