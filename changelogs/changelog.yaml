@@ -1886,3 +1886,13 @@ releases:
     fragments:
       - 0.40.5.yml
     release_date: '2027-01-09'
+  0.40.6:
+    changes:
+      bugfixes:
+        - A container that stays down is one finding. Docker's helpers for it, such
+          as ``docker-proxy``, no longer count as missing programs. A twin that runs
+          already gets this with the next ``down`` and ``up``.
+      release_summary: A fix for sites with Docker. The stored formats are unchanged.
+    fragments:
+      - 0.40.6.yml
+    release_date: '2027-01-10'
