@@ -22,9 +22,11 @@ queue = redis.Redis(socket_timeout=2)
 class Orders(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         queue.rpush("orders", time.time())
+        page = b"Thank you for your order"
         self.send_response(200)
+        self.send_header("Content-Length", len(page))  # or an answer that a fault cuts off looks whole
         self.end_headers()
-        self.wfile.write(b"Thank you for your order")
+        self.wfile.write(page)
 
     def log_message(self, *_):
         pass
