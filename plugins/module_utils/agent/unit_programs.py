@@ -57,8 +57,8 @@ def companions(members: Sequence[Member], main_pid: int) -> list[Member]:
     """Return the processes that have started with a unit, and run another program than its main one. Pure.
 
     What starts on demand is left out: the jobs of a scheduler, and all children of a process that hands its
-    sockets to other programs, as the masters of Postfix and Dovecot do. So are an engine's helpers for one
-    container, which end with that container.
+    sockets to other programs, as the masters of Postfix and Dovecot do. A container engine's helpers are
+    left out too, as each ends with its container.
     """
     by_pid = {member.pid: member for member in members}
     roots = [member for member in members if member.parent not in by_pid]
