@@ -4,10 +4,12 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 import sys
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
+from ansible_collections.foundation.testbed.tests.support.python_path import python_path
 
 HOSTS = "[app]\napp1 ansible_host=10.111.0.11\n"
 SERVER = """
@@ -74,6 +76,7 @@ def write_twin(folder, name, has_defects=False):
     subprocess.run(["sh", "-c", "cd units && tar --create --file ../units.tar *"], cwd=folder, check=True)
     new = ["new", name, "--inventory", "hosts", "--playbook", "site.yml"]
     subprocess.run(
-        [sys.executable, "-m", command.__name__, *new], cwd=folder, check=True, capture_output=True
-    )
+        [sys.executable, "-m", command.__name__, *new],
+        cwd=folder, env=os.environ | python_path(), check=True, stdout=subprocess.DEVNULL,
+    )  # fmt: skip
     return folder
