@@ -14,6 +14,8 @@ from rehearsing import kinds, rehearse
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow, pytest.mark.timeout(2400)]
 ADDRESSES = [f"10.106.0.1{number}" for number in (1, 2, 3)]
+# Galera stalls for about six seconds before it drops a silent node, and the default allows five.
+LONGEST_OUTAGE = "15s"
 GALERA = """
 - hosts: db
   gather_facts: false
@@ -81,7 +83,7 @@ def twin(folder, name, subnet, playbook, **keys):
 
 def replace(site, name, status, **how):
     change_system(site, name, rehearse={"replacement": {"db": how}})
-    return rehearse(site, name, "replacement", status, nodes=["db1"])
+    return rehearse(site, name, "replacement", status, LONGEST_OUTAGE, nodes=["db1"])
 
 
 def test_a_galera_node_rejoins_unless_its_playbook_founds_a_cluster_on_the_first_host(tmp_path):
