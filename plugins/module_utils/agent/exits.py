@@ -22,6 +22,7 @@ from ..linux.hosted_units import is_hosted
 from ..run_clock import RunClock
 from . import container_watch
 from .ledger import ASKED_AGAIN, Ledger
+from .unit_facts import describe_unit
 
 MARKS = "marks.jsonl"
 MAIN_EXITS = "main_exits.jsonl"
@@ -129,12 +130,14 @@ def _findings(
     if ignoring := {unit: own for unit, own in properties.items() if main_exits.ignores_failure(own)}:
         exits = with_ignored_failures(entries, ignoring, noted)
     exits = sorted([*exits, *of_containers], key=lambda one: one["at_s"]) if of_containers else exits
-    during = limited(one for one in exits if one["at_s"] <= until_s)
+    during = list(limited(one for one in exits if one["at_s"] <= until_s))
+    failing = {names[one["unit"]] for one in during if one.get("result") == "exit-code"}
     return {
         "until_s": until_s,
         "exits": [{**one, "unit": names[one["unit"]], "id": one["unit"]} for one in during],
         "oom_kills": [one for one in oom_kills(marks) if one["from_s"] < until_s],
         "unrecorded": [names[unit] for unit in unrecorded(marks, names, exits)],
+        "failing": {unit: describe_unit(unit) for unit in sorted(failing)},
     }
 
 

@@ -51,7 +51,7 @@ def describe(
     """
     hooks = [hook for file in rotation_files() for hook in hooks_in(str(file), _text_of(file), units)]
     return {
-        "units": {unit: _describe_unit(unit) for unit in units},
+        "units": {unit: describe_unit(unit) for unit in units},
         "run_folders": sorted(path.name for path in Path("/run").iterdir())[:MAX_RUN_FOLDERS],
         "mentions": mentions(files, words),
         "hooks": hooks[:MAX_HOOKS],
@@ -59,7 +59,8 @@ def describe(
     }
 
 
-def _describe_unit(unit: str) -> dict[str, Any]:
+def describe_unit(unit: str) -> dict[str, Any]:
+    """Return the settings of a unit, a container or a program under supervisor."""
     properties = service_units.properties(unit, PROPERTIES)
     files = [properties.get("FragmentPath", ""), *properties.get("DropInPaths", "").split()]
     shipped = {name: shipped_lines(Path(name)) for name in files if name.startswith(PACKAGE_FOLDERS)}
@@ -83,6 +84,7 @@ def _describe_program(program: Program) -> dict[str, Any]:
         "state": program.state,
         "autorestart": definition.autorestart,
         "start_retries": definition.start_retries,
+        "start_s": definition.start_s,
         "user": definition.user,
         "client": definition.daemon.client,
         "main_file": definition.daemon.file,

@@ -62,6 +62,7 @@ class Definition:
     """`true`, `false` or `unexpected`."""
     exit_codes: Sequence[str] = ("0",)
     start_retries: int = 3
+    start_s: int = 1
     user: str = ""
 
     @property
@@ -199,6 +200,7 @@ def programs_in(sections: Sections, daemon: Daemon, files: Mapping[str, str]) ->
                 autorestart=restart if restart == "unexpected" else str(restart in _TRUE).lower(),
                 exit_codes=tuple(code.strip() for code in settings.get("exitcodes", "0").split(",")),
                 start_retries=_number(settings.get("startretries"), 3),
+                start_s=_number(settings.get("startsecs"), 1),
                 user=settings.get("user", ""),
             )
 

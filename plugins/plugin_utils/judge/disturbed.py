@@ -32,10 +32,11 @@ def is_disturbed(at_s: float, periods: list[Period]) -> bool:
 
 def disturbed_periods(evidence: RunEvidence) -> list[Period]:
     """Return the periods, each with its aftermath."""
-    return [Period(period.from_s, period.to_s + AFTERMATH_S) for period in _disturbances(evidence)]
+    return [Period(period.from_s, period.to_s + AFTERMATH_S) for period in disturbances(evidence)]
 
 
-def _disturbances(evidence: RunEvidence) -> Iterator[Period]:
+def disturbances(evidence: RunEvidence) -> Iterator[Period]:
+    """Yield the periods without their aftermath."""
     run = evidence.records.run
     follows_a_boot = run.get("episode") and evidence.plan.site.groups  # as the reset of a site is one
     if run.get("follows") or follows_a_boot:
@@ -55,7 +56,9 @@ def _of_fault(fault: JudgedFault, planned: PlannedFault, evidence: RunEvidence) 
     if planned.power:  # a reboot is seen only after the shutdown
         from_s = min(from_s, planned.start_s)
     from_s -= OTHER_CLOCK_S
-    if planned.kind.corrupts_data(planned.params) or may_not_have_ended(fault):
+    # A stop that a slow node has only queued, for example, may take effect long after the heal.
+    may_act_later = any(not node.proved and node.traces is None for node in fault.evidence.nodes.values())
+    if planned.kind.corrupts_data(planned.params) or may_not_have_ended(fault) or may_act_later:
         return Period(from_s, math.inf)
     own = (entry for entry in evidence.records.ledger if entry.get("fault") == fault.id)
     recovered_s = max([to_s, *(number(entry.get("t_s"), to_s) for entry in own)])

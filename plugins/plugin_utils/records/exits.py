@@ -15,6 +15,7 @@ from pydantic import BaseModel, ConfigDict, Field, ValidationError
 
 from ..inputs.printable import printable
 from .go_reports import GO_STATUS, GoReports
+from .host_facts import UnitFacts
 from .last_lines import own_text, time_of
 from .ledger_entry import Entry
 from .log_blocks import lines_of, read_blocks
@@ -46,6 +47,11 @@ class Exit(_Recorded):
     logged_signal: str | None = None
     """The signal that Go's runtime has caught and reported, before it exited with a status."""
 
+    @property
+    def is_own_error(self) -> bool:
+        """Whether the unit has failed with a status, although nobody stopped or killed it."""
+        return self.result == "exit-code" and not self.asked
+
 
 class OomKills(_Recorded):
     """A period with OOM kills, and the rise of the counters of `module_utils/linux/memory_kills.py`."""
@@ -65,6 +71,8 @@ class NodeExits(_Recorded):
     exits: list[Exit]
     oom_kills: list[OomKills]
     unrecorded: list[str]
+    failing: dict[str, UnitFacts] = {}
+    """The settings of the units that have exited with an error."""
 
 
 def read_exits(

@@ -49,6 +49,8 @@ class ProgramFacts(BaseModel):
     state: Text = ""
     autorestart: Literal["true", "false", "unexpected"] = "unexpected"
     start_retries: int = 3
+    start_s: int = 1
+    """Its `startsecs`: a start that ends sooner has failed."""
     user: Text = ""
     client: Text = ""
     main_file: Text = ""

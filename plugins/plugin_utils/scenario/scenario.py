@@ -104,8 +104,8 @@ class Scenario(HandWritten):
     expect: str = ""
     """A [kind of anomaly](anomalies.md#expecting-one) that must be found for a pass."""
     excuse_starvation: bool = True
-    """Whether a timing criterion that is missed on a [starved machine](criteria.md#a-starved-machine) is
-    `unknown` instead of `fail`.
+    """Whether a verdict that a [starved machine](criteria.md#a-starved-machine) may have changed becomes
+    `unknown`.
     """
     search: Search = Field(default_factory=Search)
     """What `testbed search` may draw."""

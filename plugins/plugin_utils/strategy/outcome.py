@@ -195,7 +195,7 @@ class Outcome(_Record):
     separate: list[str] = []
     """The kinds in `also` that another judgement has found, and that may have another cause."""
     suspected: dict[str, str] = {}
-    """The gravest kind of each failure that a starved machine has excused, with its first sentence."""
+    """The gravest kind of each failure that a starved machine may have caused or hidden, with a sentence."""
     inconclusive: str = ""
     reason: str = ""
     remarks: dict[str, str] = {}

@@ -97,8 +97,14 @@ def _suspected(judgements: Sequence[Judgement]) -> dict[str, str]:
     return {
         judgement.kinds[0]: printable(judgement.summary, LONGEST_SENTENCE)
         for judgement in judgements
-        if judgement.kinds and judgement.excuse and judgement.excuse.name == STARVED_MACHINE
+        if judgement.kinds and _needs_idle_machine(judgement)
     }
+
+
+def _needs_idle_machine(judgement: Judgement) -> bool:
+    """Return whether starvation may have caused a failure, or may have hidden one."""
+    is_excused = judgement.excuse is not None and judgement.excuse.name == STARVED_MACHINE
+    return is_excused or judgement.rule == "start_limits"
 
 
 def _failures_by_source(judgements: Sequence[Judgement]) -> Iterator[list[tuple[str, Judgement]]]:

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.grid.grid_results import CellState
 from ansible_collections.foundation.testbed.plugins.plugin_utils.diagnosis.diagnosis import Topic
@@ -32,6 +34,14 @@ def place_of(task):
     return f"site.yml:{SITE[: SITE.index(task)].count(chr(10)) + 1}"
 
 
+def recorded_limits(folder, unit):
+    """Return the `startretries` and `startsecs` that the cells have recorded for a failing program."""
+    ledgers = folder.glob("runs/*-grid-*/records/*/ledger.jsonl")
+    entries = (json.loads(line) for ledger in ledgers for line in ledger.read_bytes().splitlines())
+    programs = [entry["failing"][unit]["program"] for entry in entries if unit in entry.get("failing", ())]
+    return {(program["start_retries"], program["start_s"]) for program in programs}
+
+
 def assert_names_each_mistake(summary):
     diagnoses = [finding.diagnosis for finding in summary.findings]
     assert {(one.topic, one.where[0].split()[0]) for one in diagnoses} == {
@@ -46,7 +56,7 @@ def assert_names_each_mistake(summary):
 
 @pytest.mark.alone
 def test_each_mistake_is_shown_with_its_task_and_no_reset_runs_the_playbooks(tmp_path):
-    """On a busy machine the worker takes longer than `startsecs` to fail, so supervisor never gives up."""
+    """A starved worker takes longer than `startsecs` to fail, which leaves its cell inconclusive."""
     summary = grid(tmp_path, True, CELLS, 10)
     assert_names_each_mistake(summary)
     assert HELPED in summary.totals.remarks
@@ -56,6 +66,7 @@ def test_each_mistake_is_shown_with_its_task_and_no_reset_runs_the_playbooks(tmp
 def test_the_corrected_site_passes_although_supervisor_comes_back_only_after_50_s(tmp_path):
     summary = grid(tmp_path, False, f"{CELLS}; {FURTHER_CELLS}", 0)
     assert sum(cell.state == CellState.PASSED for cell in summary.grid.cells) >= 7
+    assert recorded_limits(tmp_path, "worker.supervisor.service") == {(100, 2)}
 
 
 USERS_SITE = """

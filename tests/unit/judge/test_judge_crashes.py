@@ -112,7 +112,7 @@ def test_any_fault_explains_an_error_until_30_s_after_its_nodes_have_recovered(o
     draw = random.Random(2)
     for _ in range(50):
         at_s, gone_s = draw.uniform(5, 60), draw.uniform(12, 20)
-        ledger = [{"event": "gone", "node": other.targets[0], "t_s": gone_s}]
+        ledger = [{"event": "gone", "node": other.targets[0], "t_s": gone_s, "traces": []}]
         with mock.patch.object(disturbed, "may_not_have_ended", return_value=False):
             verdict = error_at(at_s, faults=[other], ledger=ledger)
         assert (verdict == "pass") == (9.75 <= at_s <= gone_s + 30)
@@ -130,6 +130,14 @@ def test_of_two_faults_that_excuse_an_exit_the_one_that_began_last_is_named():
 def test_a_fault_that_found_no_target_explains_no_error():
     idle = [{"event": "idle", "node": "n2", "t_s": 9.9}]
     assert error_at(11, faults=[fault("process", KILL, "n2")], ledger=idle) == "fail"
+
+
+@pytest.mark.parametrize(("traces", "verdict"), [([], "fail"), (None, "pass")])
+def test_a_fault_whose_node_never_saw_its_effect_end_explains_any_later_error(traces, verdict):
+    nodes = {"n2": {"applied_s": 10, "reverted_s": 12, "proved": False, "traces": traces}}
+    ran = judged_fault(id="one", applied_s=10, reverted_s=12, proved=False, evidence={"nodes": nodes})
+    with mock.patch.object(RunEvidence, "faults", [ran]):
+        assert error_at(140, faults=[fault("process", KILL, "n2")]) == verdict
 
 
 def test_a_playbook_explains_an_error_for_as_long_as_it_really_ran():
