@@ -1,7 +1,7 @@
 ---
 namespace: foundation
 name: testbed
-version: 0.40.6
+version: 0.40.7
 readme: README.md
 authors:
   - Foundation Testbed maintainers

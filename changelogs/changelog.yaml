@@ -1896,3 +1896,15 @@ releases:
     fragments:
       - 0.40.6.yml
     release_date: '2027-01-10'
+  0.40.7:
+    changes:
+      bugfixes:
+        - A cell no longer passes because a starved machine has slowed a failing unit
+          down so much that it missed its start limit. Such a run is ``unknown``,
+          and a campaign repeats it alone.
+        - If a node never saw a fault end, a later exit with an error makes the run
+          ``unknown`` instead of failing it.
+      release_summary: Two fixes for starved machines. The stored formats are unchanged.
+    fragments:
+      - 0.40.7.yml
+    release_date: '2027-01-10'
