@@ -1902,9 +1902,11 @@ releases:
         - A cell no longer passes because a starved machine has slowed a failing unit
           down so much that it missed its start limit. Such a run is ``unknown``,
           and a campaign repeats it alone.
+        - An exit with an error is no longer a crash while a host is still booting
+          after the load has ended.
         - If a node never saw a fault end, a later exit with an error makes the run
           ``unknown`` instead of failing it.
-      release_summary: Two fixes for starved machines. The stored formats are unchanged.
+      release_summary: Fixes for starved machines. The stored formats are unchanged.
     fragments:
       - 0.40.7.yml
     release_date: '2027-01-10'

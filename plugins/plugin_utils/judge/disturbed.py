@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
-from itertools import takewhile
 
 from ..records.ledger_entry import number
 from ..records.plan_faults import PlannedFault
@@ -71,12 +70,12 @@ def _of_fault(fault: JudgedFault, planned: PlannedFault, evidence: RunEvidence) 
 
 
 def _down_until_s(node: str, from_s: float, evidence: RunEvidence) -> float:
-    """Return until when a node that is unhealthy at some time stays so, by its samples.
+    """Return when a node's samples first show it healthy from some time on; infinity if they end before.
 
     A fault on one unit may take others down, as one on Docker does, and these may return long after it.
     """
-    own = (sample for sample in evidence.records.samples if sample.get("node") == node)
-    samples = sorted((number(sample.get("t_s"), 0.0), bool(sample.get("healthy"))) for sample in own)
-    last_before_s = max((at_s for at_s, _is_healthy in samples if at_s <= from_s), default=from_s)
-    since = (sample for sample in samples if sample[0] >= last_before_s)
-    return max((at_s for at_s, _is_healthy in takewhile(lambda sample: not sample[1], since)), default=from_s)
+    own = [sample for sample in evidence.records.samples if sample.get("node") == node]
+    if not own:
+        return from_s
+    healthy_s = (number(sample.get("t_s"), 0.0) for sample in own if sample.get("healthy"))
+    return min((at_s for at_s in healthy_s if at_s >= from_s), default=math.inf)

@@ -175,6 +175,18 @@ def test_a_fault_lasts_while_units_that_it_took_down_are_still_down(node, down, 
         assert [error_at(at_s, **keys) for at_s in (60, 72)] == verdicts_at_60_and_72
 
 
+@pytest.mark.parametrize(
+    ("after_boot", "verdict"),
+    [({25: False, 26: False}, "pass"), ({}, "pass"), ({25: False, 26: True}, "fail")],
+    ids=["still booting", "no sample", "back"],
+)
+def test_a_fault_lasts_on_a_host_that_has_not_been_healthy_since_its_boot(after_boot, verdict):
+    health = {1: True, 2: True, **after_boot}
+    samples = [{"node": "n2", "t_s": at_s, "healthy": is_healthy} for at_s, is_healthy in health.items()]
+    with mock.patch.object(RunEvidence, "faults", [judged_fault(id="one", applied_s=10, reverted_s=24)]):
+        assert error_at(58, faults=[fault("power", {"action": "cut"}, "n2")], samples=samples) == verdict
+
+
 def test_the_episode_before_or_the_boot_of_a_site_explains_an_early_error():
     site = PLAN.model_copy(deep=True)
     site.site.groups = [mock.Mock()]

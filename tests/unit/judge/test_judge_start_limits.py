@@ -120,6 +120,14 @@ def test_without_measured_waiting_the_time_of_others_decides(load, expected):
     assert is_in_doubt(evidence) == expected
 
 
+def test_errors_after_the_load_count_while_the_host_is_still_booting():
+    evidence = run(ended=ERROR | {"at_s": 40.0})
+    evidence.faults[0].reverted_s = 50.0
+    exits = evidence.records.exits[NODE].exits
+    exits.append(exits[0].model_copy(update={"at_s": 45.0}))
+    assert is_in_doubt(evidence)
+
+
 def test_a_campaign_repeats_such_a_run_alone_unless_it_has_failed():
     evidence = run()
     assert list(_suspected(list(apply_rule(start_limits, evidence)))) == ["server down"]

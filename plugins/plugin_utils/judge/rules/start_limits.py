@@ -64,7 +64,8 @@ def _failing_periods(unit: str, record: NodeExits, evidence: RunEvidence) -> Ite
     errors_s = [one.at_s for one in record.exits if one.unit == unit and one.is_own_error]
     for disturbed in disturbances(evidence):
         if during := [at_s for at_s in errors_s if disturbed.from_s <= at_s <= disturbed.to_s]:
-            yield Period(min(during), min(disturbed.to_s, evidence.plan.duration_s))
+            watched_until_s = max(evidence.plan.duration_s, *during)
+            yield Period(min(during), min(disturbed.to_s, watched_until_s))
 
 
 def _was_starved(period: Period, evidence: RunEvidence) -> bool:
