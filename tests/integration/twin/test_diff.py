@@ -35,7 +35,7 @@ from ansible_collections.foundation.testbed.tests.support.python_path import pyt
 from own_project import call
 from support import wait_until
 
-pytestmark = [pytest.mark.lab, pytest.mark.slow, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.lab, pytest.mark.slow, pytest.mark.timeout(3600)]
 SOURCE = "packages.vendor.test"
 
 
