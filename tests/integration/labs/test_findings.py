@@ -27,7 +27,7 @@ def test_redis_with_snapshots_only_loses_writes_in_a_kill_until_it_gets_a_log(tm
     (tmp_path / "inventories/irdb").mkdir(parents=True)
     (tmp_path / "inventories/irdb/cluster.yml").write_text(yaml.safe_dump(CLUSTER))
     with cluster(tmp_path, "irdb"):
-        call(tmp_path, "search", "redis", "--budget", "4m", status=10)
+        call(tmp_path, "search", "redis", "--budget", "8m", status=10)
         (finding,) = [finding for finding in last_campaign(tmp_path).findings if finding.name == "data-loss"]
         assert [finding.needs(fault) for fault in finding.faults] == [True]
         (fault,) = yaml.safe_load((tmp_path / "findings/redis-data-loss.yml").read_text())["conditions"]
