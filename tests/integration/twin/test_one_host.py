@@ -59,7 +59,7 @@ def test_the_corrected_site_passes_unedited_and_with_a_restore_unless_the_backup
         with_restore(site, "onehost", restore=STRICT_RESTORE)
         restored = grid(site, 0, "--only", "replaced")
         with_restore(site, "onehost", restore="curl -fsS https://backups.example.net/forum.sql")
-        sealed = grid(site, 0, "--only", "replaced")
+        sealed = grid(site, 11, "--only", "replaced")
         with_restore(site, "onehost", kept_folder=None)
         lost = rehearse(site, "onehost", "replacement", 10, nodes=["forum1"])
     unpassed = {cell.id.fault: cell.state for cell in unedited.grid.possible if cell.state != "held"}
