@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The stage that repeats failures which were excused by a starved machine. Pure."""
+"""The stage that repeats failures which a starved machine may have caused or hidden. Pure."""
 
 from __future__ import annotations
 
