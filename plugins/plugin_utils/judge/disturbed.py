@@ -11,6 +11,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
+from ...module_utils.agent.ledger import AFTER_LOAD
 from ..records.ledger_entry import number
 from ..records.plan_faults import PlannedFault
 from ..records.plan_site import CALM_S
@@ -70,12 +71,17 @@ def _of_fault(fault: JudgedFault, planned: PlannedFault, evidence: RunEvidence) 
 
 
 def _down_until_s(node: str, from_s: float, evidence: RunEvidence) -> float:
-    """Return when a node's samples first show it healthy from some time on; infinity if they end before.
+    """Return when a node is first seen healthy from some time on; infinity if it never is.
 
     A fault on one unit may take others down, as one on Docker does, and these may return long after it.
     """
     own = [sample for sample in evidence.records.samples if sample.get("node") == node]
     if not own:
         return from_s
-    healthy_s = (number(sample.get("t_s"), 0.0) for sample in own if sample.get("healthy"))
+    sightings = [sample for sample in own if sample.get("healthy")]
+    # Samples end with the load. The wait for the node's servers follows, and ends with a CPU reading.
+    has_waited_in_vain = any(entry.get("node") == node for entry in evidence.events("unhealthy"))
+    if not has_waited_in_vain:
+        sightings += [one for one in evidence.records.cpu if one.get("node") == node and one.get(AFTER_LOAD)]
+    healthy_s = (number(sighting.get("t_s"), 0.0) for sighting in sightings)
     return min((at_s for at_s in healthy_s if at_s >= from_s), default=math.inf)

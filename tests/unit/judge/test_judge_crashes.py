@@ -48,12 +48,12 @@ def fault(kind, program, node="n1"):
     )  # fmt: skip
 
 
-def judged(*exits, faults=(), ledger=(), kills=(), run=None, plan=PLAN, samples=(), **rules):
+def judged(*exits, faults=(), ledger=(), kills=(), run=None, plan=PLAN, samples=(), cpu=(), **rules):
     plan = plan.model_copy(update={"faults": list(faults), "exits": ExitRules(**rules)})
     record = NodeExits(exits=list(exits), oom_kills=list(kills), unrecorded=[])
     entries = [{"node": "n1", "fault": "one", **entry} for entry in ledger]
     records = {"exits": {"n1": record}, "ledger": entries, "run": {"provider": "container", **(run or {})}}
-    evidence = by_rule(crashes, plan, samples=list(samples), **records)
+    evidence = by_rule(crashes, plan, samples=list(samples), cpu=list(cpu), **records)
     assert not any(one.doubt == "incomplete records" for one in evidence.judged), evidence.judged
     return evidence.parts(ServerExit)
 
@@ -185,6 +185,19 @@ def test_a_fault_lasts_on_a_host_that_has_not_been_healthy_since_its_boot(after_
     samples = [{"node": "n2", "t_s": at_s, "healthy": is_healthy} for at_s, is_healthy in health.items()]
     with mock.patch.object(RunEvidence, "faults", [judged_fault(id="one", applied_s=10, reverted_s=24)]):
         assert error_at(58, faults=[fault("power", {"action": "cut"}, "n2")], samples=samples) == verdict
+
+
+@pytest.mark.parametrize(("stays_unhealthy", "verdicts_at_69_and_71"), [(0, "pass fail"), (1, "pass pass")])
+def test_a_host_is_back_when_the_wait_after_the_load_finds_it_healthy(stays_unhealthy, verdicts_at_69_and_71):
+    waits = [("n2", 40), ("n2", 100), ("n1", 30), ("n3", 80)]
+    keys = {
+        "faults": [fault("power", {"action": "cut"}, "n2")],
+        "samples": [{"node": "n2", "t_s": 25, "healthy": False}],
+        "cpu": [{"node": node, "t_s": at_s, "after_load": True} for node, at_s in waits],
+        "ledger": [{"node": "n2", "fault": None, "event": "unhealthy", "t_s": 40}] * stays_unhealthy,
+    }
+    with mock.patch.object(RunEvidence, "faults", [judged_fault(id="one", applied_s=10, reverted_s=24)]):
+        assert [error_at(at_s, **keys) for at_s in (69, 71)] == verdicts_at_69_and_71.split()
 
 
 def test_the_episode_before_or_the_boot_of_a_site_explains_an_early_error():
