@@ -28,7 +28,9 @@ def test_each_unit_passes_each_fault_in_few_runs(tmp_path):
     assert summary.totals.episodes <= 30
 
 
+@pytest.mark.alone
 def test_each_defect_is_blamed_on_its_own_cell(tmp_path):
+    """The server is back only 7 s too late, which the waiting beside other labs may explain."""
     summary = grid(tmp_path, True, "crashed,stopped,paused", 10)
     failed = {(cell.row, cell.column) for cell in summary.grid.cells if cell.state == CellState.FAILED}
     assert failed == {("app/worker-17", "crashed"), ("app/worker-30", "stopped"), ("app/web", "paused")}
