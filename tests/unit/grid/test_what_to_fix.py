@@ -368,6 +368,16 @@ def test_lost_writes_are_worse_unless_the_baseline_may_have_failed_on_them_witho
     assert change_of(before.model_copy(update={"lost": 200}), before) == change
 
 
+@pytest.mark.parametrize("earlier", [{}, {"is_single_point": True, "longest_s": 20.0}], ids=["none", "short"])
+@pytest.mark.parametrize(("kind", "changes"), [("server down", ["", ""]), ("lost", ["worse", "better"])])
+def test_the_wait_for_a_single_point_that_never_came_back_is_no_time_to_compare(earlier, kind, changes):
+    keys = {"table": "units", "row": "db", "column": "stopped", "place": 1, "is_needed": True}
+    before = CellResult(**keys, **earlier, id=CellId(Row("db"), "stopped"), state="broken", kinds=[kind])
+    now = before.model_copy(update={"is_single_point": True, "longest_s": 126.0})
+    assert [change_of(now, before), change_of(before, now)] == changes
+    assert change_of(now.model_copy(update={"kinds": [kind, "outage"]}), before) == "worse"
+
+
 CELLS = st.builds(
     CellResult,
     id=st.just(CellId(Row("db"), "crashed")),
@@ -376,8 +386,9 @@ CELLS = st.builds(
     state=st.sampled_from([CellState.PASSED, CellState.FAILED_ONCE, CellState.FAILED]),
     longest_s=st.floats(0, 130),
     is_cut_short=st.booleans(),
+    is_single_point=st.booleans(),
     lost=st.integers(0, 500),
-    kinds=st.lists(st.sampled_from(["outage", "lost writes"]), unique=True),
+    kinds=st.lists(st.sampled_from(["outage", "lost writes", "server down"]), unique=True),
 )
 
 

@@ -8,6 +8,7 @@ from typing import Annotated, Literal
 
 from pydantic import BaseModel, Field
 
+from ...records.judgement import SERVER_DOWN
 from ...records.kind import Kind
 from ...strategy.limits import MAX_CELLS
 from .grid_results import NEW, UNANSWERED, CellResult, CellState, GridResults
@@ -56,7 +57,10 @@ def change_of(now: CellResult, before: CellResult) -> Change:
 
 def _costs_more(cell: CellResult, other: CellResult) -> bool:
     """Return whether a cell clearly costs more than another, whose outage must have a known end for that."""
-    is_longer = not other.is_cut_short and cell.longest_s > NOISE_FACTOR * other.longest_s + NOISE_S
+    # The time of a single point that never came back is only that of the testbed's wait, if it has any.
+    never_served = SERVER_DOWN in other.kinds and (cell.is_single_point or other.is_single_point)
+    has_known_end = not (other.is_cut_short or never_served)
+    is_longer = has_known_end and cell.longest_s > NOISE_FACTOR * other.longest_s + NOISE_S
     loses_more = _has_counted_losses(other) and cell.lost > NOISE_FACTOR * other.lost + NOISE_WRITES
     return is_longer or loses_more
 
