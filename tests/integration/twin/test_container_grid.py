@@ -33,5 +33,6 @@ def test_each_mistake_is_found_with_its_cause_and_file_and_its_fix_passes(tmp_pa
         assert by_cause[cause].fix.has_passed
 
 
+@pytest.mark.alone
 def test_the_corrected_site_passes_its_whole_grid(tmp_path):
     assert not grid(tmp_path, False, 0).findings

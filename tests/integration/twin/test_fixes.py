@@ -99,6 +99,7 @@ def paste_fixes(folder, run, tier_of):
             tasks.write(file.read_text().removeprefix("---\n"))
 
 
+@pytest.mark.alone
 def test_four_remedies_hold_also_after_a_fresh_deployment_and_a_useless_one_is_not_offered(tmp_path):
     write_site(tmp_path, one=["forgetful", "impatient", "stubborn", "base", "follower"], two=["manual"])
     with cluster(tmp_path, "site"):

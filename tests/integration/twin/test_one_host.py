@@ -52,6 +52,7 @@ def test_each_mistake_is_found_with_its_file(tmp_path):
     assert all(file in where[kind] for kind, file in MISTAKES.items())
 
 
+@pytest.mark.alone
 def test_the_corrected_site_passes_unedited_and_with_a_restore_unless_the_backup_goes_with_the_disk(tmp_path):
     site = one_host_site.write_twin(tmp_path / "site", "onehost", "10.77.247.0/24")
     with cluster(site, "onehost"):

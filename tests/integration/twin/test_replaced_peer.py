@@ -12,7 +12,7 @@ from ansible_collections.foundation.testbed.tests.support.one_host_site import c
 from own_project import call, cluster
 from rehearsing import kinds, rehearse
 
-pytestmark = [pytest.mark.lab, pytest.mark.slow, pytest.mark.timeout(2400)]
+pytestmark = [pytest.mark.lab, pytest.mark.slow, pytest.mark.timeout(3600)]
 ADDRESSES = [f"10.106.0.1{number}" for number in (1, 2, 3)]
 # Galera stalls for about six seconds before it drops a silent node, and the default allows five.
 LONGEST_OUTAGE = "15s"
