@@ -346,6 +346,23 @@ def test_a_failure_on_a_starved_machine_is_repeated_last_alone_and_from_a_reset(
     assert 'class="undecided"' in publish.page(grid.summary, grid.folder)
 
 
+@pytest.mark.parametrize(("longer", "state"), [({}, "held"), ({"failures": {"lost": "Lost."}}, "broken")])
+def test_a_suspected_crash_whose_repeat_is_too_short_for_a_verdict_is_made_longer(longer, state):
+    suspected = {"inconclusive": "starved machine", "suspected": {"program missing": "Slow."}}
+    answers = iter([suspected, {"inconclusive": "undecided"}])
+
+    def changed(said, job):
+        if "crashed" not in said or job.about.trial.purpose == "measure":
+            return {}
+        return (
+            longer if job.about.plan.faults[0].for_ms > 8000 else next(answers, {"inconclusive": "undecided"})
+        )
+
+    grid = Simulation(space_of(only=["lb/haproxy", "crashed"]), changed=changed)
+    assert [job.about.plan.faults[0].for_ms for job in grid.runs("crashed")][:3] == [8000, 8000, 32_000]
+    assert grid.cell("lb/haproxy", "crashed").state == state
+
+
 def test_a_short_outage_that_waiting_may_explain_is_decided_by_a_longer_fault_beside_the_other_labs():
     def starved_if_short(said, job):
         return starved(said, job) if "for 8.00 s" in said else {}

@@ -62,7 +62,7 @@ def _next_plan(
         return longer
     if progress.is_open and _had_two_holders_until_heal(progress):
         return plan_of(cell, space, max(needed_stretch(cell, progress), CLEAR_FACTOR))
-    if suspected := suspected_plan(progress):
+    if suspected := suspected_plan(cell, progress):
         return suspected
     if failure := progress.unconfirmed:
         return _plan_to_confirm(progress.failed[-1], usual, space) or failure.plan

@@ -26,7 +26,7 @@ def next_run(cell: GridCell, progress: CellProgress, space: Space) -> CellRun | 
     """Return the run that a cell needs for its verdict, if any."""
     if not progress.has_tries_left:
         return None
-    if suspected := suspected_plan(progress):
+    if suspected := suspected_plan(cell, progress):
         plan = suspected
     elif progress.unconfirmed:
         plan = progress.unconfirmed.plan
@@ -37,9 +37,17 @@ def next_run(cell: GridCell, progress: CellProgress, space: Space) -> CellRun | 
     return run_of(plan, progress, is_repeat=bool(progress.failed))
 
 
-def suspected_plan(progress: CellProgress) -> FaultPlan | None:
-    """Return the plan of an inconclusive run that would have failed, unless the cell has surely failed."""
-    return progress.suspect.plan if progress.suspect and progress.state != CellState.FAILED else None
+def suspected_plan(cell: GridCell, progress: CellProgress) -> FaultPlan | None:
+    """Return the plan that repeats an inconclusive run that would have failed, unless the cell surely has."""
+    suspect = progress.suspect
+    if suspect is None or progress.state == CellState.FAILED:
+        return None
+    latest = progress.inconclusive[-1]
+    # A repeat that showed no failure, but was too short for a verdict, would be too short again.
+    if latest is not suspect and latest.outcome.inconclusive == Doubt.UNDECIDED:
+        longer = plan_of(cell, progress.space, needed_stretch(cell, progress))
+        return max(suspect.plan, longer, key=lambda plan: plan.end_ms)
+    return suspect.plan
 
 
 def run_of(plan: FaultPlan, progress: CellProgress, is_repeat: bool) -> CellRun:
