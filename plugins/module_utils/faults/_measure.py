@@ -7,7 +7,7 @@ from __future__ import annotations
 import math
 import statistics
 import time
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..packets.impairment import LINK_HEADER_BYTES, Impairment
@@ -86,6 +86,14 @@ def burst_spread(asked: Impairment) -> float:
     return (1 + again) / (1 - again) if asked.loss_burst and again < 1 else 1.0
 
 
+def usual_delay_s(before_s: Sequence[float], alone: bool) -> float:
+    """Return how long a probe takes to leave without the fault, from those that were sent before it."""
+    median_s = statistics.median(before_s)
+    # Without another fault, only a busy machine holds probes up. Those below 0 show a topology's jitter.
+    fastest_s = max(min(before_s), 0.0)
+    return min(median_s, fastest_s) if alone else median_s
+
+
 def delay_right(asked: Impairment, measured_s: float, base_s: float, count: int, alone: bool) -> bool:
     """Whether a median delay is as requested; other faults or a rate limit may make it longer."""
     wanted_s = asked.delay_s + asked.jitter_s * _PARETO_MEDIAN * (asked.distribution == "pareto")
@@ -117,7 +125,8 @@ class Measurement:
         self.device = device_to(self.peers[0]) or ""
         ports = program.get("ports") or [DISCARD]
         self.departures = Departures(self.device, program.get("protocol") or "udp", ports[0])
-        self.tally, self.base_s = Tally(), 0.0
+        self.tally = Tally()
+        self.before_s = [0.0]
         self.at_once = probes_at_once(asked, span, every_s)
         self.observations = 0
         self.alone = True
@@ -135,7 +144,7 @@ class Measurement:
             self.departures.settle(0.0005, tally, 0.0, (1.0, 1.0))
         self.departures.bursts.clear()
         self.departures.burst_of.clear()
-        self.base_s = statistics.median(tally.delays_s) if tally.delays_s else 0.0
+        self.before_s = tally.delays_s or [0.0]
 
     def observe(self) -> None:
         """Send probes to the next peer; with a rate limit, regularly send a train instead."""
@@ -195,12 +204,13 @@ class Measurement:
             return {}
         delays = self.tally.delays_s
         measured_s = statistics.median(delays) if delays else 0.0
-        right = bool(delays) and delay_right(self.asked, measured_s, self.base_s, len(delays), self.alone)
+        base_s = usual_delay_s(self.before_s, self.alone)
+        right = bool(delays) and delay_right(self.asked, measured_s, base_s, len(delays), self.alone)
         return {
             "delay": {
                 "asked_ms": round(self.asked.delay_s * 1000, 3),
                 "measured_ms": round(measured_s * 1000, 3) if delays else None,
-                "before_ms": round(self.base_s * 1000, 3),
+                "before_ms": round(base_s * 1000, 3),
                 "spread_ms": round(statistics.pstdev(delays) * 1000, 3) if delays else None,
                 "of": len(delays),
                 "right": right,

@@ -361,19 +361,35 @@ def test_packets_of_others_are_let_go_also_where_netem_fails(monkeypatch):
     assert done == ["load", "release", "delete"]
 
 
-def test_one_probe_that_a_busy_machine_has_held_up_does_not_become_the_baseline(monkeypatch):
+@pytest.mark.parametrize(
+    ("before_ms", "during_ms", "alone", "is_right"),
+    [
+        ([8, 0.1, 0.1], 20.5, False, True),
+        ([6, 6.3, 0.1], 22, True, True),
+        ([6, 6.3, 0.1], 6, True, False),
+        ([-7, 0.2, 6], 20.5, True, True),
+        ([30, 50, 70], 50, False, False),
+    ],
+    ids=["one held up", "most held up", "no effect", "a topology's jitter", "another fault's jitter"],
+)
+def test_probes_that_were_held_up_do_not_become_the_baseline(
+    monkeypatch, before_ms, during_ms, alone, is_right
+):
     departures = Mock(bursts={0: _departures.Burst()}, burst_of={})
+    delays_ms = iter([before_ms, [during_ms]])
 
     def settle(_wait_s, tally, *_limits):
-        tally.delays_s += [0.008, *[0.0001] * (departures.send.call_count - 1)]
+        tally.delays_s += [delay_ms / 1000 for delay_ms in next(delays_ms)]
         departures.bursts.clear()
+        return []
 
     departures.settle = settle
     monkeypatch.setattr(_measure, "Departures", Mock(return_value=departures))
     monkeypatch.setattr(_measure, "device_to", Mock())
-    measurement = _measure.Measurement(Impairment(delay_s=0.05), {"affected": {"n2": "10.0.0.2"}}, 6.0, 0.5)
+    measurement = _measure.Measurement(Impairment(delay_s=0.02), {"affected": {"n2": "10.0.0.2"}}, 6.0, 0.5)
     measurement.baseline()
-    assert measurement.base_s == 0.0001
+    assert departures.send.call_count >= len(before_ms)
+    assert measurement.result(alone)["effective"] == is_right
 
 
 def test_a_delay_that_was_measured_and_is_wrong_is_named_with_both_values():
