@@ -1910,3 +1910,19 @@ releases:
     fragments:
       - 0.40.7.yml
     release_date: '2027-01-10'
+  0.40.8:
+    changes:
+      bugfixes:
+        - A delay of a link is proved even if a busy machine has held up most of the
+          probes before the fault.
+        - A fault whose host becomes healthy only after the load no longer explains
+          exits with an error for the rest of the run, but for the usual 30 s.
+        - If the repeat of a starved run is too short for a verdict, a grid makes
+          its fault longer instead of leaving the cell inconclusive.
+        - With ``--fail-if-worse`` and in ``diff``, a single point of failure that
+          never came back, before or now, is no longer worse because the testbed has
+          waited longer for it.
+      release_summary: Fixes for grids and busy machines. The stored formats are unchanged.
+    fragments:
+      - 0.40.8.yml
+    release_date: '2027-01-10'
