@@ -144,7 +144,7 @@ class Measurement:
             self.departures.settle(0.0005, tally, 0.0, (1.0, 1.0))
         self.departures.bursts.clear()
         self.departures.burst_of.clear()
-        self.before_s = tally.delays_s or [0.0]
+        self.before_s = list(tally.delays_s) or [0.0]
 
     def observe(self) -> None:
         """Send probes to the next peer; with a rate limit, regularly send a train instead."""
