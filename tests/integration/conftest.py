@@ -13,7 +13,7 @@ from ansible_collections.foundation.testbed.tests.support.lab_sharing import Lab
 from ansible_collections.foundation.testbed.tests.support.marks import Marks
 from ansible_collections.foundation.testbed.tests.support.resuming import Resuming
 from ansible_collections.foundation.testbed.tests.support.rotation import Part
-from own_project import call
+from own_project import call, labs_below
 from shared_projects import ETCD, TALLY, WITNESS, RestoreFailed, deployed_project
 from support import HERE, NODES, Lab, deployed, own_inventory, running_labs
 from xdist.scheduler import LoadScopeScheduling
@@ -69,9 +69,10 @@ def pytest_sessionfinish(session, exitstatus):
                 call(cluster.parents[2], "down", "-i", cluster.parent.name)
         else:
             lab.playbook("destroy")
-        if lab.testbed_id in running_labs():  # such as one whose vault's password only the worker had
-            with contextlib.suppress(AssertionError):
-                call(made, "down", "--lab", lab.testbed_id)
+    # The lab of a second worktree has an id of its own, and only a worker may have had a vault's password.
+    for left in labs_below(made).values():
+        with contextlib.suppress(AssertionError):
+            call(made, "down", "--lab", left["name"])
     if staging_site.LAB in running_labs() - session.config.labs_before:  # it has no cluster.yml
         staging_site.remove(made / "site")
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import os
 import subprocess
 import sys
@@ -24,6 +25,13 @@ def call(folder, *arguments, status=0, timeout_s=PLAYBOOK_TIMEOUT_S, through=())
     )  # fmt: skip
     assert done.returncode in (status if isinstance(status, tuple) else (status,)), done.stdout
     return done.stdout
+
+
+def labs_below(folder):
+    """Return the labs of the projects in a folder, by the project's name."""
+    labs = json.loads(call(folder, "status", "--all", "--json"))["labs"]
+    own = [lab for lab in labs if (lab["project"] or "").startswith(f"{folder}/")]
+    return {lab["project"].removeprefix(f"{folder}/"): lab for lab in own}
 
 
 @contextlib.contextmanager

@@ -13,7 +13,7 @@ import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.exit_status import ExitStatus
 from judging import last_campaign
-from own_project import call
+from own_project import call, labs_below
 from support import left_on_machine, traces_on_machine, wait_until
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow, pytest.mark.timeout(1800)]
@@ -65,13 +65,6 @@ def write_worktrees(first, second):
     git = ["git", "-c", "user.name=Test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false"]
     for arguments in (["init"], ["add", "."], ["commit", "-m", "Add the site"], ["worktree", "add", second]):
         subprocess.run([*git, *arguments], cwd=first, check=True, capture_output=True)
-
-
-def labs_below(folder):
-    """Return the labs of the projects in a folder, by the project's name."""
-    labs = json.loads(call(folder, "status", "--all", "--json"))["labs"]
-    own = [lab for lab in labs if (lab["project"] or "").startswith(f"{folder}/")]
-    return {lab["project"].removeprefix(f"{folder}/"): lab for lab in own}
 
 
 def cells_of(project):
