@@ -89,7 +89,7 @@ def burst_spread(asked: Impairment) -> float:
 def usual_delay_s(before_s: Sequence[float], alone: bool) -> float:
     """Return how long a probe takes to leave without the fault, from those that were sent before it."""
     median_s = statistics.median(before_s)
-    # Without another fault, only a busy machine holds probes up. Those below 0 show a topology's jitter.
+    # Without another fault, a slow probe is only noise. A negative delay comes from a topology's jitter.
     fastest_s = max(min(before_s), 0.0)
     return min(median_s, fastest_s) if alone else median_s
 

@@ -57,7 +57,7 @@ def change_of(now: CellResult, before: CellResult) -> Change:
 
 def _costs_more(cell: CellResult, other: CellResult) -> bool:
     """Return whether a cell clearly costs more than another, whose outage must have a known end for that."""
-    # The time of a single point that never came back is only that of the testbed's wait, if it has any.
+    # For a single point that never came back, `longest_s` is the length of the testbed's wait, or 0.
     never_served = SERVER_DOWN in other.kinds and (cell.is_single_point or other.is_single_point)
     has_known_end = not (other.is_cut_short or never_served)
     is_longer = has_known_end and cell.longest_s > NOISE_FACTOR * other.longest_s + NOISE_S

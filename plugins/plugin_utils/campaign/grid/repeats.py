@@ -38,7 +38,7 @@ def next_run(cell: GridCell, progress: CellProgress, space: Space) -> CellRun | 
 
 
 def suspected_plan(cell: GridCell, progress: CellProgress) -> FaultPlan | None:
-    """Return the plan that repeats an inconclusive run that would have failed, unless the cell surely has."""
+    """Return the plan that checks a suspected failure; None if there is none, or the cell has failed."""
     suspect = progress.suspect
     if suspect is None or progress.state == CellState.FAILED:
         return None
