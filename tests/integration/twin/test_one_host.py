@@ -84,4 +84,5 @@ def test_a_unit_that_no_request_reaches_fails_if_it_comes_back_too_late(tmp_path
     (finding,) = summary.findings
     assert (by_unit["dovecot"].has_failed, by_unit["nginx"].state) == (True, "held")
     assert by_unit["dovecot"].longest_s > 8
-    assert "slow.conf" in finding.diagnosis.where[0]
+    drop_ins = [place.rpartition("/")[2] for place in finding.diagnosis.where]
+    assert drop_ins == ["restart.conf", "slow.conf"]  # the example's own, and the planted one
