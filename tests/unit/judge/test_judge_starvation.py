@@ -267,6 +267,17 @@ def test_a_check_that_stays_violated_is_excused_only_by_severe_waiting_after_the
     assert verdict(named_checks, evidence) == expected
 
 
+def judge_return(returned, waiting):
+    evidence = run(waiting, down=[(4, 20)])
+    promise = PlannedServingAgain(fault="hit", nodes=[NODE], within_s=5)
+    evidence.plan = evidence.plan.model_copy(update={"serving_again": promise})
+    evidence.records = replace(
+        evidence.records, maps=RunMaps(baseline=SiteMap(), before=SiteMap(), returned=returned)
+    )
+    (judgement,) = apply_rule(single_points, evidence)
+    return judgement
+
+
 @pytest.mark.parametrize(
     ("returned", "waiting", "expected", "is_excused"),
     [
@@ -287,11 +298,15 @@ def test_a_check_that_stays_violated_is_excused_only_by_severe_waiting_after_the
 def test_a_single_point_must_serve_again_in_time_unless_waiting_explains_its_delay(
     returned, waiting, expected, is_excused
 ):
-    evidence = run(waiting, down=[(4, 20)])
-    promise = PlannedServingAgain(fault="hit", nodes=[NODE], within_s=5)
-    evidence.plan = evidence.plan.model_copy(update={"serving_again": promise})
-    evidence.records = replace(
-        evidence.records, maps=RunMaps(baseline=SiteMap(), before=SiteMap(), returned=returned)
-    )
-    (judgement,) = apply_rule(single_points, evidence)
+    judgement = judge_return(returned, waiting)
     assert (judgement.verdict, bool(judgement.excuse)) == (expected, is_excused)
+
+
+@pytest.mark.parametrize(
+    ("returned", "words"),
+    [(Return(missing_s=22), "The load ended before"), (Return(missing_s=24.8, whole_s=25.3), "too close")],
+)
+def test_an_undecided_return_says_whether_the_load_was_too_short(returned, words):
+    judgement = judge_return(returned, waits(0.05))
+    assert judgement.verdict == "unknown"
+    assert words in judgement.summary

@@ -51,7 +51,7 @@ def _of_node(look: Look, promised: list[str], fault: str, is_unaided: bool) -> I
         yield left_open(f"{sentence} No promise of system.yml covers that.")
     slow = [unit for unit in look.starting if unit in promised]
     if slow and not is_unaided:
-        yield undecided(f"{words(slow)} was still about to restart when fault {fault} ended; make it longer.")
+        yield undecided(f"{words(slow)} had yet to restart when fault {fault} ended; make it longer.")
 
 
 def _unproved_restart(

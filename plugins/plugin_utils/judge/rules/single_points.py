@@ -37,7 +37,9 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
             kinds=[LATE_RETURN],
             symptom=Symptom.SLOW,
         )
-    elif served.most_s is None or served.most_s > promise.within_s:
+    elif served.most_s is None:
+        yield undecided(f"{summary} The load ended before that time was over.")
+    elif served.most_s > promise.within_s:
         yield undecided(f"{summary} That is too close to tell.")
     else:
         yield note(summary)
