@@ -6,13 +6,32 @@ from __future__ import annotations
 
 import contextlib
 import json
+import queue
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import psycopg2
 
+# With a connection for each client, those that time out and reconnect keep a restarted database overloaded.
+POOL_SIZE = 4
+pool = queue.LifoQueue()
+for _ in range(POOL_SIZE):
+    pool.put(None)
+
+
+@contextlib.contextmanager
+def connection():
+    """Borrow a connection from the pool, and open it if needed."""
+    database = pool.get()
+    try:
+        if not database or database.closed:
+            database = psycopg2.connect(connect_timeout=2)
+        yield database
+    finally:
+        pool.put(database)
+
 
 class Handler(BaseHTTPRequestHandler):
-    protocol_version, wbufsize, database = "HTTP/1.1", -1, None
+    protocol_version, wbufsize = "HTTP/1.1", -1
 
     def do_GET(self):
         self.answer("SELECT value FROM items WHERE key = %s", self.path)
@@ -23,9 +42,7 @@ class Handler(BaseHTTPRequestHandler):
     def answer(self, statement, *values):
         status, body = 500, b""
         with contextlib.suppress(psycopg2.Error):
-            if not self.database or self.database.closed:
-                self.database = psycopg2.connect(connect_timeout=2)
-            with self.database, self.database.cursor() as cursor:
+            with connection() as database, database, database.cursor() as cursor:
                 cursor.execute(statement, values)
                 rows = [value for (value,) in cursor]
             status, body = 200, json.dumps({"values": rows}).encode()
