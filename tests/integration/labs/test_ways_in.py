@@ -85,6 +85,7 @@ def test_a_role_passes_a_restart_and_a_test_with_the_pytest_fixture(tmp_path):
         assert tested.returncode == 0, tested.stdout + tested.stderr
 
 
+@pytest.mark.slow
 def test_a_compose_application_that_loses_an_order_fails_only_that_check(tmp_path):
     write_image(tmp_path / "python.tar", debian_layers())
     shutil.copytree(HERE / "images/acknowledging", tmp_path / "app")

@@ -10,9 +10,10 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.paths import run_dir
 from support import HERE, ad_hoc, record, wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.slow]
 
 
+@pytest.mark.alone
 def test_partitions_pauses_and_kills_of_a_fifth_of_a_second_are_proved(whole):
     """A busy machine may miss a fault, so each kind is repeated and must be proved once."""
     outcome = whole.playbook("run", "-e", f"scenario={HERE / 'scenarios/short_faults.yml'}")
@@ -22,7 +23,6 @@ def test_partitions_pauses_and_kills_of_a_fifth_of_a_second_are_proved(whole):
     assert proved == {"cut", "leader", "pause", "kill"}, [fault["reason"] for fault in faults]
 
 
-@pytest.mark.slow
 def test_the_kernel_starts_and_ends_an_ad_hoc_partition_between_the_probes_around_its_times(whole):
     ledger = f"cat {run_dir(ad_hoc(whole, 'n1', 'partition', 'peers=n2 for=1234ms')['run'])}/ledger.jsonl"
     wait_until(lambda: '"end"' in whole.on("n1", ledger), "the end of the fault")

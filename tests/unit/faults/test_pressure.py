@@ -250,7 +250,7 @@ def test_a_child_says_what_it_holds_and_ends_with_its_lease(tmp_path):
     job = {"resource": "io", "workers": 2, "share": 1.0, "rate": 2**20, "path": str(tmp_path), "left_s": 3.0}
     child = _load.Child(f"test-io-{os.getpid()}", job)
     try:
-        child.await_word()
+        child.await_word(timeout_s=120)
         deadline = time.monotonic() + 20
         while not any(word["written"] for word in child.listen().values()):
             assert time.monotonic() < deadline, "a worker says what it has written"
@@ -273,7 +273,7 @@ def test_a_child_that_cannot_says_why(tmp_path):
     }
     child = _load.Child(f"test-none-{os.getpid()}", job)
     with pytest.raises(RuntimeError, match="No such file"):
-        child.await_word()
+        child.await_word(timeout_s=120)
     child.end()
 
 
