@@ -1,7 +1,7 @@
 ---
 namespace: foundation
 name: testbed
-version: 0.40.8
+version: 0.40.9
 readme: README.md
 authors:
   - Foundation Testbed maintainers

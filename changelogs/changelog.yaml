@@ -1926,3 +1926,12 @@ releases:
     fragments:
       - 0.40.8.yml
     release_date: '2027-01-10'
+  0.40.9:
+    changes:
+      bugfixes:
+        - If the load ends before a single point of failure is back or has used up
+          its time, the verdict says so, instead of "too close to tell".
+      release_summary: One clearer message. The stored formats are unchanged.
+    fragments:
+      - 0.40.9.yml
+    release_date: '2027-01-10'
