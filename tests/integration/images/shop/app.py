@@ -11,7 +11,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import psycopg2
 
-# With a connection for each client, those that time out and reconnect keep a restarted database overloaded.
+# Without a pool, each client that retries opens a connection, which keeps a restarted database overloaded.
 POOL_SIZE = 4
 pool = queue.LifoQueue()
 for _ in range(POOL_SIZE):
@@ -42,6 +42,7 @@ class Handler(BaseHTTPRequestHandler):
     def answer(self, statement, *values):
         status, body = 500, b""
         with contextlib.suppress(psycopg2.Error):
+            # Entering `database` makes this a transaction.
             with connection() as database, database, database.cursor() as cursor:
                 cursor.execute(statement, values)
                 rows = [value for (value,) in cursor]
